@@ -39,11 +39,11 @@ public final class CandidateProcess implements LeadershipListener {
     /**
      * Joins the election.
      *
-     * @param arguments the lease duration, followed by the arguments of {@link Servers#open(List)}
+     * @param arguments the lease duration, followed by the arguments of {@link Store#open(List)}
      */
     public static void main(String[] arguments) throws InterruptedException {
         List<String> all = List.of(arguments);
-        SyncService service = SyncService.using(Servers.open(all.subList(1, all.size())));
+        SyncService service = SyncService.using(Store.open(all.subList(1, all.size())));
         SyncElections elections = SyncElections.using(service);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(

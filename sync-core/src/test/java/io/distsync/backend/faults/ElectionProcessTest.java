@@ -66,7 +66,7 @@ class ElectionProcessTest {
     private final List<Report> pausedLeaders = new ArrayList<>();
     private Duration lease = LEASE;
     private long longestHandOffNanos;
-    private Servers servers;
+    private Store servers;
 
     @AfterEach
     void stop() {
@@ -75,9 +75,9 @@ class ElectionProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("E2: each term is reported once while processes are paused and killed and the store restarts")
-    void manyFaults(Mode mode) {
+    void manyFaults(Store.Kind mode) {
         start(mode, LEASE);
         int faults = mode == Mode.REDIS ? FAULTS : Math.max(4, FAULTS / 2);
         Fault[] kinds = Fault.values();
@@ -88,9 +88,9 @@ class ElectionProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("E7: a process that is paused for two lease periods loses leadership, and its write is rejected")
-    void pause(Mode mode) {
+    void pause(Store.Kind mode) {
         start(mode, LEASE);
         inject(Fault.PAUSE);
         checkGuarantees();
@@ -98,9 +98,9 @@ class ElectionProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("E17: a killed leader is replaced when its lease expires")
-    void crash(Mode mode) {
+    void crash(Store.Kind mode) {
         start(mode, LEASE);
         inject(Fault.KILL);
         checkGuarantees();
@@ -108,9 +108,9 @@ class ElectionProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("E6: a leader that shuts down gracefully is replaced long before its lease expires")
-    void terminate(Mode mode) {
+    void terminate(Store.Kind mode) {
         start(mode, LONG_LEASE);
         Report leader = awaitLeaderAfter(null);
         processes.terminate(leader.pid());
@@ -121,8 +121,8 @@ class ElectionProcessTest {
 
     // --- faults -----------------------------------------------------------------------------------------------------
 
-    private void start(Mode mode, Duration length) {
-        servers = Servers.start(mode, Durability.ALWAYS);
+    private void start(Store.Kind mode, Duration length) {
+        servers = mode.start(Durability.ALWAYS);
         lease = length;
         for (int i = 0; i < PROCESSES; i++) {
             launch();
@@ -153,15 +153,15 @@ class ElectionProcessTest {
                 launch();
             }
             case RESTART -> {
-                servers.redis().kill();
-                servers.redis().start();
+                servers.kill();
+                servers.start();
                 Version known = head();
                 eventually().until(() -> head().isNewerThan(known));
             }
             case OUTAGE -> {
-                servers.redis().kill();
+                servers.kill();
                 awaitSince(begin, lease.multipliedBy(2));
-                servers.redis().start();
+                servers.start();
                 Report unused = awaitLeaderAfter(before);
                 eventually().until(() -> processes.count("REVOKED", before.subject()) == 1);
             }
@@ -286,7 +286,7 @@ class ElectionProcessTest {
     }
 
     private Page read(String topic) {
-        try (SyncBackend store = servers.openRedis()) {
+        try (SyncBackend store = servers.openDirect()) {
             return StoreReader.get(store.read(topic, Selection.first("", PROCESSES)));
         }
     }

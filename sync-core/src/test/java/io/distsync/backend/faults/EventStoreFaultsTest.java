@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
@@ -77,7 +78,11 @@ class EventStoreFaultsTest {
         final MapReadModel<Event, Long> sum;
 
         Client(List<String> servers, Duration timeout) {
-            service = closing(SyncService.builder(closing(Servers.open(servers)))
+            this(Store.open(servers), timeout);
+        }
+
+        Client(SyncBackend backend, Duration timeout) {
+            service = closing(SyncService.builder(closing(backend))
                     .timeout(timeout)
                     .tracing(gate)
                     .build());
@@ -144,11 +149,11 @@ class EventStoreFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    @DisplayName("V5: lost messages, an outage and a crash of Redis neither lose nor repeat an event")
-    void networkFaultsAndCrash(Servers.Mode mode) {
-        Servers servers = closing(Servers.start(mode, Durability.ALWAYS));
-        FaultProxy proxy = closing(FaultProxy.to(servers.redis().port()));
+    @EnumSource(Servers.Mode.class)
+    @DisplayName("V5: lost messages, an outage and a crash of the store neither lose nor repeat an event")
+    void networkFaultsAndCrash(Store.Kind mode) {
+        Store servers = closing(mode.start(Durability.ALWAYS));
+        FaultProxy proxy = closing(FaultProxy.to(servers.port()));
         List<String> proxied = new ArrayList<>(servers.arguments());
         proxied.set(0, String.valueOf(proxy.port()));
         Client first = new Client(proxied, Duration.ofSeconds(1));
@@ -169,9 +174,9 @@ class EventStoreFaultsTest {
                 () -> loseMessages(proxy, () -> proxy.loseRequests(3)),
                 () -> {
                     int before = writers.get(0).failures.get();
-                    servers.redis().kill();
+                    servers.kill();
                     eventually().until(() -> writers.get(0).failures.get() > before);
-                    servers.redis().start();
+                    servers.start();
                 });
         writers.forEach(Writer::awaitProgress);
         for (Runnable fault : faults) {
@@ -184,7 +189,7 @@ class EventStoreFaultsTest {
                 .flatMap(writer -> writer.acknowledged.stream())
                 .sorted()
                 .toList();
-        Client reader = new Client(servers.arguments().subList(0, 1), BOUND);
+        Client reader = new Client(servers.openDirect(), BOUND);
         assertThat(reader.store.version("own") + reader.store.version("shared")).isEqualTo(acknowledged.size());
         eventually().untilAsserted(() -> assertThat(List.copyOf(received)).isEqualTo(acknowledged));
         assertThat(projection.whenProcessed(reader.store.position())).succeedsWithin(BOUND);
@@ -198,10 +203,10 @@ class EventStoreFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Servers.Mode.class)
     @DisplayName("V5: a projection counts each event once although its owners are paused and killed")
-    void killedOwners(Servers.Mode mode) {
-        Servers servers = closing(Servers.start(mode, Durability.NONE));
+    void killedOwners(Store.Kind mode) {
+        Store servers = closing(mode.start(Durability.NONE));
         Processes processes = closing(new Processes());
         Client client = new Client(servers.arguments(), BOUND);
         long paused = processes.launch(ProjectionProcess.class, servers.arguments());

@@ -6,12 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.FaultProxy;
-import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.version.Version;
-import io.lettuce.core.RedisClient;
-import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,18 +83,7 @@ final class FaultRun implements AutoCloseable {
             Duration elapsed,
             @Nullable Throwable failure) {}
 
-    /** Supplies the URI that a node connects to. */
-    interface Route {
-        RedisURI through(FaultProxy proxy);
-    }
-
-    static final Route THROUGH_PROXY = proxy -> RedisURI.create("127.0.0.1", proxy.port());
-
-    private final RedisClient driver;
-    private final Route route;
-    private final Function<RedisSyncBackend.Builder, SyncBackend> backendFactory;
     private final Settings settings;
-    private final NothingLeftBehind nothingLeftBehind;
     private final long seed;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Call> calls = Collections.synchronizedList(new ArrayList<>());
@@ -108,38 +93,25 @@ final class FaultRun implements AutoCloseable {
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService workers = Executors.newCachedThreadPool();
     private final List<Future<?>> workerTasks = new ArrayList<>();
-    private RedisServer server;
+    private Store store;
     private volatile boolean stopping;
     private boolean closed;
 
+    /** Starts the nodes. The function opens the backend of a node, which should connect through the given proxy. */
     FaultRun(
-            RedisServer server,
-            RedisClient driver,
-            Route route,
-            Function<RedisSyncBackend.Builder, SyncBackend> backendFactory,
+            Store store,
+            Function<FaultProxy, SyncBackend> backends,
             Settings settings,
             NothingLeftBehind nothingLeftBehind,
             long seed) {
-        this.server = server;
-        this.route = route;
-        this.backendFactory = backendFactory;
-        this.driver = driver;
+        this.store = store;
         this.settings = settings;
-        this.nothingLeftBehind = nothingLeftBehind;
         this.seed = seed;
         for (int i = 0; i < settings.nodes(); i++) {
-            nodes.add(startNode("node" + i));
+            FaultProxy proxy = FaultProxy.to(store.port());
+            nodes.add(new Node("node" + i, proxy, backends.apply(proxy), settings, nothingLeftBehind));
         }
         nodes.forEach(Node::registerListeners);
-    }
-
-    private Node startNode(String name) {
-        FaultProxy proxy = FaultProxy.to(server.port());
-        SyncBackend backend = backendFactory.apply(RedisSyncBackend.builder(driver, route.through(proxy))
-                .heartbeat(Duration.ofMillis(250))
-                .connectTimeout(Duration.ofSeconds(1))
-                .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
-        return new Node(name, proxy, backend, settings, nothingLeftBehind);
     }
 
     /** Returns the topics that hold a {@link Ledger}. */
@@ -157,13 +129,13 @@ final class FaultRun implements AutoCloseable {
         return nodes;
     }
 
-    RedisServer server() {
-        return server;
+    Store store() {
+        return store;
     }
 
     /** Makes another server the current one and points all proxies at it. */
-    void moveTo(RedisServer other) {
-        server = other;
+    void moveTo(Store other) {
+        store = other;
         nodes.forEach(node -> node.proxy().retarget(other.port()));
     }
 
@@ -252,12 +224,6 @@ final class FaultRun implements AutoCloseable {
         workerTasks.clear();
     }
 
-    /** Opens a backend that bypasses the proxies. The caller closes it. */
-    SyncBackend openDirectBackend() {
-        return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
-                .build();
-    }
-
     boolean isClosed() {
         return closed;
     }
@@ -284,15 +250,6 @@ final class FaultRun implements AutoCloseable {
         } finally {
             nodes.forEach(node -> node.proxy().close());
         }
-    }
-
-    /** Returns the clients of the server, except this query's connection, sentinels and Redis replicas. */
-    List<String> clients() {
-        return String.valueOf(server.call("CLIENT", "LIST"))
-                .lines()
-                .filter(line ->
-                        !line.contains("cmd=client") && !line.contains("name=sentinel") && !line.contains("flags=S"))
-                .toList();
     }
 
     // --- called by workers -------------------------------------------------------------------------------------------

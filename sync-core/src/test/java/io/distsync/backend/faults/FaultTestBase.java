@@ -6,24 +6,17 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
-import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.testsupport.redis.RedisServer;
-import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.RedisClient;
+import io.distsync.testsupport.net.FaultProxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,43 +36,42 @@ abstract class FaultTestBase {
     static final Duration OUTAGE = Duration.ofSeconds(3);
     static final Duration SHORTER_THAN_THE_OUTAGE = Duration.ofSeconds(2);
 
-    private static RedisClient driver;
-
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
-
-    @BeforeAll
-    static void startDriver() {
-        driver = RedisClient.create();
-        driver.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
-    }
-
-    @AfterAll
-    static void stopDriver() {
-        driver.shutdown();
-    }
 
     /** Injects faults while the workers run. */
     interface Fault {
         void inject(FaultRun run, Random random) throws Exception;
     }
 
+    /** Starts a store that keeps every acknowledged write. */
+    abstract Store startStore();
+
+    /** Opens the backend of a node, which connects through the proxy. */
+    abstract SyncBackend connect(FaultProxy proxy, Settings settings);
+
     final void runScenario(Settings settings, FaultImpact impact, Fault fault) throws Exception {
-        runScenario(Durability.ALWAYS, settings, impact, fault);
+        runScenario(this::startStore, settings, impact, fault);
     }
 
-    final void runScenario(Durability durability, Settings settings, FaultImpact impact, Fault fault) throws Exception {
+    final void runScenario(Supplier<Store> stores, Settings settings, FaultImpact impact, Fault fault)
+            throws Exception {
         for (long seed : seeds()) {
-            try (RedisServer server = RedisServer.start(durability, "repl-diskless-sync-delay 0")) {
-                runScenario(server, FaultRun.THROUGH_PROXY, settings, impact, fault, seed);
+            try (Store store = stores.get()) {
+                runScenario(store, proxy -> connect(proxy, settings), settings, impact, fault, seed);
             }
         }
     }
 
     final void runScenario(
-            RedisServer server, FaultRun.Route route, Settings settings, FaultImpact impact, Fault fault, long seed)
+            Store store,
+            Function<FaultProxy, SyncBackend> backends,
+            Settings settings,
+            FaultImpact impact,
+            Fault fault,
+            long seed)
             throws Exception {
-        try (FaultRun run = new FaultRun(server, driver, route, this::backend, settings, nothingLeftBehind, seed)) {
+        try (FaultRun run = new FaultRun(store, backends, settings, nothingLeftBehind, seed)) {
             run.start();
             fault.inject(run, new Random(seed));
             finish(run, impact);
@@ -88,37 +80,12 @@ abstract class FaultTestBase {
         }
     }
 
-    /** Builds the backend of a node. */
-    SyncBackend backend(RedisSyncBackend.Builder store) {
-        return store.build();
-    }
-
-    /** Returns whether a node that is cut off from Redis receives no changes at all. */
-    boolean isRedisTheOnlyFeed() {
-        return true;
-    }
-
     /** Checks backend-specific guarantees after the workers have stopped. */
     void checkBackendGuarantees(FaultRun run, FaultImpact impact) {}
 
     static List<Long> seeds() {
         long first = Long.getLong("sync.test.faults.seed", new Random().nextLong());
         return LongStream.range(first, first + ROUNDS).boxed().toList();
-    }
-
-    static RedisServer replicaOf(int port) {
-        RedisServer replica =
-                RedisServer.start(Durability.ALWAYS, "repl-diskless-sync-delay 0", "replicaof 127.0.0.1 " + port);
-        eventually().until(() -> reply(replica, "INFO", "replication").contains("master_link_status:up"));
-        return replica;
-    }
-
-    /**
-     * Returns the replication offset, which also counts confirmation markers. A Redis replica may lag by markers alone:
-     * if it has every pending commit and only its confirmations are held back, all workers wait and write nothing else.
-     */
-    static long replicationOffset(RedisServer server) {
-        return number("master_repl_offset:(\\d+)", reply(server, "INFO", "replication"));
     }
 
     /** Runs more writes after the fault, checks the guarantees and closes the run. Ignores a closed run. */
@@ -132,7 +99,7 @@ abstract class FaultTestBase {
         log.info("{}", GuaranteeChecker.check(run, impact));
         checkBackendGuarantees(run, impact);
         run.close();
-        eventually().untilAsserted(() -> assertThat(run.clients()).isEmpty());
+        eventually().untilAsserted(() -> assertThat(run.store().clients()).isEmpty());
     }
 
     static Node randomNode(FaultRun run, Random random) {
@@ -168,31 +135,5 @@ abstract class FaultTestBase {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    static String reply(RedisServer server, String... command) {
-        return String.valueOf(server.call(command));
-    }
-
-    /** Returns the number of error replies with the given prefix. */
-    static long errorCount(RedisServer server, String reason) {
-        return number("errorstat_" + reason + ":count=(\\d+)", reply(server, "INFO", "errorstats"));
-    }
-
-    static long commandCount(RedisServer server, String command) {
-        return number("cmdstat_" + command + ":calls=(\\d+)", reply(server, "INFO", "commandstats"));
-    }
-
-    private static long number(String pattern, String text) {
-        Matcher found = Pattern.compile(pattern).matcher(text);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
-    }
-
-    /** Returns the revision of the oldest change in the log of a topic. */
-    static long oldestRevision(RedisServer server, String topic) {
-        List<?> first = (List<?>)
-                Objects.requireNonNull(server.call("XRANGE", "stream:{" + topic + "}", "-", "+", "COUNT", "1"));
-        String id = String.valueOf(((List<?>) first.get(0)).get(0));
-        return Long.parseLong(id.substring(id.indexOf('-') + 1));
     }
 }

@@ -58,7 +58,7 @@ final class GuaranteeChecker {
     /** Stops the run, waits for convergence and asserts all guarantees. Returns a one-line summary. */
     static String check(FaultRun run, FaultImpact impact) {
         run.stop();
-        try (SyncBackend store = run.openDirectBackend()) {
+        try (SyncBackend store = run.store().openDirect()) {
             awaitConvergence(run, store);
             GuaranteeChecker checker = new GuaranteeChecker(run, impact);
             checker.checkAll(store);

@@ -34,12 +34,12 @@ public final class InstanceProcess {
      * Registers the instance.
      *
      * @param arguments the instance id, the {@linkplain #jobs job targets}, and the arguments of {@link
-     *     Servers#open(List)}
+     *     Store#open(List)}
      */
     public static void main(String[] arguments) throws InterruptedException {
         List<String> all = List.of(arguments);
         String id = all.get(0);
-        SyncService service = SyncService.using(Servers.open(all.subList(2, all.size())));
+        SyncService service = SyncService.using(Store.open(all.subList(2, all.size())));
         SyncRegistry registry = SyncRegistry.using(service);
         SyncCounters counters = counters(service);
         Runtime.getRuntime()

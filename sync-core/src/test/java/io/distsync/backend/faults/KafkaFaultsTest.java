@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 @ServerTest
 @FullBuildTest
-class KafkaFaultsTest extends StoreFaultScenarios {
+class KafkaFaultsTest extends RedisFaultScenarios {
 
     private static final Logger log = LoggerFactory.getLogger(KafkaFaultsTest.class);
 
@@ -80,7 +80,7 @@ class KafkaFaultsTest extends StoreFaultScenarios {
     @Override
     void checkBackendGuarantees(FaultRun run, FaultImpact impact) {
         eventually()
-                .untilAsserted(() -> assertThat(run.server().call("ZRANGE", "outbox", "0", "5"))
+                .untilAsserted(() -> assertThat(redis(run).call("ZRANGE", "outbox", "0", "5"))
                         .as("commits in the outbox")
                         .isEqualTo(List.of()));
         if (!impact.stateKept() || !impact.logKept()) {
@@ -90,7 +90,7 @@ class KafkaFaultsTest extends StoreFaultScenarios {
         assertThat(found.contradictions())
                 .as("duplicate records with different contents")
                 .isZero();
-        try (SyncBackend store = run.openDirectBackend()) {
+        try (SyncBackend store = run.store().openDirect()) {
             int changes = 0;
             for (String topic : List.of(FaultRun.LEDGER, FaultRun.SUMS, FaultRun.MIXED.get(0), FaultRun.MIXED.get(1))) {
                 for (Change change : StoreReader.changes(store, topic)) {

@@ -40,10 +40,10 @@ public final class LockHolderProcess {
     /**
      * Competes for the lock and the permits.
      *
-     * @param arguments the arguments of {@link Servers#open(List)}
+     * @param arguments the arguments of {@link Store#open(List)}
      */
     public static void main(String[] arguments) {
-        SyncService service = SyncService.using(Servers.open(List.of(arguments)));
+        SyncService service = SyncService.using(Store.open(List.of(arguments)));
         Thread permits = new Thread(() -> acquirePermits(service), "permits");
         permits.setDaemon(true);
         permits.start();

@@ -41,7 +41,7 @@ class LockProcessTest {
     private final Processes processes = new Processes();
     private final List<Report> reports = processes.reports();
     private final Map<String, Integer> injected = new TreeMap<>();
-    private Servers servers;
+    private Store servers;
 
     @AfterEach
     void stop() {
@@ -59,8 +59,8 @@ class LockProcessTest {
         runScenario(Mode.KAFKA, Math.max(3, FAULTS / 2));
     }
 
-    private void runScenario(Mode mode, int faults) {
-        servers = Servers.start(mode, Durability.ALWAYS);
+    void runScenario(Store.Kind mode, int faults) {
+        servers = mode.start(Durability.ALWAYS);
         for (int i = 0; i < PROCESSES; i++) {
             launch();
         }
@@ -86,10 +86,10 @@ class LockProcessTest {
                     injected.merge("kills", 1, Integer::sum);
                 }
                 default -> {
-                    servers.redis().kill();
-                    servers.redis().start();
+                    servers.kill();
+                    servers.start();
                     awaitLaterGrant(holder);
-                    injected.merge("Redis restarts", 1, Integer::sum);
+                    injected.merge("restarts", 1, Integer::sum);
                 }
             }
         }
@@ -132,7 +132,7 @@ class LockProcessTest {
 
     /** Waits until the leases of the killed holders and waiters expire and free the lock and all permits. */
     private void awaitAllReleased() {
-        try (SyncBackend store = servers.openRedis();
+        try (SyncBackend store = servers.openDirect();
                 SyncService service = SyncService.using(store);
                 SyncLocks locks = SyncLocks.using(service);
                 SyncSemaphores semaphores = SyncSemaphores.using(service)) {

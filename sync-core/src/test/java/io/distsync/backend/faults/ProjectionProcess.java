@@ -11,13 +11,13 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 
-/** A process that runs a projection until the test kills it. Its arguments are those of {@link Servers#open(List)}. */
+/** A process that runs a projection until the test kills it. Its arguments are those of {@link Store#open(List)}. */
 final class ProjectionProcess {
 
     private ProjectionProcess() {}
 
     public static void main(String[] arguments) throws IOException {
-        SyncService service = SyncService.using(Servers.open(List.of(arguments)));
+        SyncService service = SyncService.using(Store.open(List.of(arguments)));
         SyncElections elections = SyncElections.builder(service)
                 .owner(String.valueOf(ProcessHandle.current().pid()))
                 .defaults(CandidateOptions.defaults().withLease(Duration.ofSeconds(2)))

@@ -4,4 +4,4 @@ import io.distsync.testsupport.tier.ServerTest;
 
 /** Runs the fault scenarios in Redis mode. */
 @ServerTest
-class RedisFaultsTest extends StoreFaultScenarios {}
+class RedisFaultsTest extends RedisFaultScenarios {}

@@ -90,7 +90,7 @@ class RegistryProcessTest {
     private final Map<Long, String> running = new TreeMap<>();
 
     private final List<ServiceSnapshot> snapshots = new CopyOnWriteArrayList<>();
-    private Servers servers;
+    private Store servers;
     private SyncBackend backend;
     private SyncService service;
     private SyncRegistry registry;
@@ -98,8 +98,8 @@ class RegistryProcessTest {
     private ServiceView view;
     private JobCounts counts;
 
-    private void start(Mode mode, Durability durability) {
-        servers = Servers.start(mode, durability);
+    private void start(Store.Kind mode, Durability durability) {
+        servers = mode.start(durability);
         backend = nothingLeftBehind.watch(servers.open());
         service = SyncService.using(backend);
         registry = SyncRegistry.using(service);
@@ -123,9 +123,9 @@ class RegistryProcessTest {
     // --- scenarios ---------------------------------------------------------------------------------------------------
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R1: a killed process is removed when its lease expires, and the others stay listed")
-    void killed(Mode mode) {
+    void killed(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         long begin = System.nanoTime();
@@ -143,9 +143,9 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R1: a process that shuts down gracefully is removed immediately")
-    void terminated(Mode mode) {
+    void terminated(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         terminate("a");
@@ -155,9 +155,9 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R2: a replaced process does not register again, even if it was paused during the replacement")
-    void replaced(Mode mode) {
+    void replaced(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         register("one");
         long first = replace("one");
@@ -175,9 +175,9 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R3: a process that is paused beyond its lease is removed, and registers again when it resumes")
-    void pausedBeyondLease(Mode mode) {
+    void pausedBeyondLease(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         resume("a", pause("a"));
@@ -188,16 +188,16 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R5: after Redis restarts empty, all processes register again and no view drops them meanwhile")
-    void restartedEmpty(Mode mode) {
+    void restartedEmpty(Store.Kind mode) {
         start(mode, Durability.NONE);
         register("a", "b", "c", "dead");
         awaitAllViewsComplete();
         processes.kill(forget("dead"));
         Checkpoint checkpoint = checkpoint();
-        servers.redis().kill();
-        servers.redis().start();
+        servers.kill();
+        servers.start();
         awaitListed();
         awaitAllViewsComplete();
         assertNoInstanceDropped(checkpoint);
@@ -206,29 +206,29 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R9: during a Redis outage longer than the lease, a view keeps its instances and reports stale")
-    void longOutage(Mode mode) {
+    void longOutage(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         awaitAllViewsComplete();
         Checkpoint checkpoint = checkpoint();
         ServiceSnapshot list = view.snapshot();
         long begin = System.nanoTime();
-        servers.redis().kill();
+        servers.kill();
         eventually().until(() -> view.status() instanceof FeedStatus.Stale);
         awaitSince(begin, LEASE.multipliedBy(2));
         assertThat(view.status()).isInstanceOf(FeedStatus.Stale.class);
         assertThat(view.snapshot()).isSameAs(list);
-        servers.redis().start();
+        servers.start();
         awaitListed();
         assertNoInstanceDropped(checkpoint);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R35: the jobs of a killed or paused process stop counting, and other jobs still count")
-    void jobsOfFailedProcesses(Mode mode) {
+    void jobsOfFailedProcesses(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         jobs.put("caller", "busy,busy,busy");
         jobs.put("other", "idle");
@@ -247,9 +247,9 @@ class RegistryProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(Mode.class)
     @DisplayName("R5: after process and store faults, all live processes are listed with correct job counts")
-    void manyFaults(Mode mode) {
+    void manyFaults(Store.Kind mode) {
         start(mode, Durability.ALWAYS);
         jobs.putAll(Map.of("a", "b,c", "b", "c,c,c", "c", "a"));
         register("a", "b", "c");
@@ -288,15 +288,15 @@ class RegistryProcessTest {
                 awaitListed();
             }
             case RESTART -> {
-                servers.redis().kill();
-                servers.redis().start();
+                servers.kill();
+                servers.start();
                 awaitListed();
                 assertNoInstanceDropped(checkpoint);
             }
             case DATA_LOSS -> {
-                var unused = servers.redis().call("FLUSHALL");
-                servers.redis().kill();
-                servers.redis().start();
+                var unused = ((Servers) servers).redis().call("FLUSHALL");
+                servers.kill();
+                servers.start();
                 awaitListed();
                 assertNoInstanceDropped(checkpoint);
             }
@@ -445,7 +445,7 @@ class RegistryProcessTest {
 
     /** Returns the causes of the logged changes of an instance's entry. */
     private List<Cause> changes(String id) {
-        try (SyncBackend store = servers.openRedis()) {
+        try (SyncBackend store = servers.openDirect()) {
             return StoreReader.changes(store, "registry:" + InstanceProcess.SERVICE).stream()
                     .filter(change -> change.key().equals(id))
                     .map(change -> change.cause())

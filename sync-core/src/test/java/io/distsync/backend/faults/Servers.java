@@ -1,10 +1,8 @@
 package io.distsync.backend.faults;
 
-import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.codec.Codec;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.redis.RedisServer;
@@ -14,19 +12,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The servers that the {@link Processes} of a test share: Redis and, in Kafka mode, a broker. */
-public final class Servers implements AutoCloseable {
+public final class Servers implements Store {
 
     /** The interval at which a node sweeps expired leases. */
     static final Duration SWEEP = Duration.ofMillis(100);
 
     /** The servers that a node is connected to. */
-    public enum Mode {
+    public enum Mode implements Store.Kind {
         REDIS,
-        KAFKA
+        KAFKA;
+
+        @Override
+        public Servers start(Durability durability) {
+            return Servers.start(this, durability);
+        }
     }
 
     private final @Nullable KafkaBroker kafka;
@@ -41,11 +43,51 @@ public final class Servers implements AutoCloseable {
         return new Servers(mode == Mode.KAFKA ? EmbeddedKafka.launch() : null, RedisServer.start(durability));
     }
 
+    /** Returns the store that consists of a running Redis. */
+    static Servers of(RedisServer redis) {
+        return new Servers(null, redis);
+    }
+
     public RedisServer redis() {
         return redis;
     }
 
-    /** Returns the given arguments followed by those that a process passes to {@link #open(List)}. */
+    @Override
+    public int port() {
+        return redis.port();
+    }
+
+    @Override
+    public void kill() {
+        redis.kill();
+    }
+
+    @Override
+    public void start() {
+        redis.start();
+    }
+
+    @Override
+    public void pause() {
+        redis.pause();
+    }
+
+    @Override
+    public void resume() {
+        redis.resume();
+    }
+
+    /** Omits this query's connection, sentinels and Redis replicas. */
+    @Override
+    public List<String> clients() {
+        return String.valueOf(redis.call("CLIENT", "LIST"))
+                .lines()
+                .filter(line ->
+                        !line.contains("cmd=client") && !line.contains("name=sentinel") && !line.contains("flags=S"))
+                .toList();
+    }
+
+    @Override
     public List<String> arguments(String... before) {
         List<String> all = new ArrayList<>(List.of(before));
         all.add(String.valueOf(redis.port()));
@@ -55,24 +97,9 @@ public final class Servers implements AutoCloseable {
         return all;
     }
 
-    /** Opens a new backend in this process. */
-    SyncBackend open() {
-        return open(arguments());
-    }
-
-    /** Opens a backend that uses only Redis, to inspect the stored entries and logs. */
-    SyncBackend openRedis() {
-        return open(arguments().subList(0, 1));
-    }
-
-    /** Returns the values written to a topic, in log order. */
-    List<String> written(Topic<String> topic) {
-        try (SyncBackend store = openRedis()) {
-            return StoreReader.changes(store, topic.name()).stream()
-                    .<String>map(change -> Objects.requireNonNull(change.payload())
-                            .value(Codec.json().format(String.class)))
-                    .toList();
-        }
+    @Override
+    public SyncBackend openDirect() {
+        return connect(arguments().subList(0, 1));
     }
 
     /**
@@ -80,7 +107,7 @@ public final class Servers implements AutoCloseable {
      *
      * @param arguments the Redis port and, in Kafka mode, the bootstrap servers
      */
-    static SyncBackend open(List<String> arguments) {
+    static SyncBackend connect(List<String> arguments) {
         RedisSyncBackend.Builder redis = RedisSyncBackend.builder(
                         RedisURI.create("127.0.0.1", Integer.parseInt(arguments.get(0))))
                 .sweep(SWEEP);

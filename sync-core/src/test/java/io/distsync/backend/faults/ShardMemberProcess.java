@@ -46,9 +46,9 @@ public final class ShardMemberProcess implements ShardListener {
         this.guarded = guarded;
     }
 
-    /** Joins the group. The arguments are those of {@link Servers#open(List)}. */
+    /** Joins the group. The arguments are those of {@link Store#open(List)}. */
     public static void main(String[] arguments) {
-        SyncService service = SyncService.using(Servers.open(List.of(arguments)));
+        SyncService service = SyncService.using(Store.open(List.of(arguments)));
         SyncShards shards = SyncShards.builder(service)
                 .owner(String.valueOf(ProcessHandle.current().pid()))
                 .build();

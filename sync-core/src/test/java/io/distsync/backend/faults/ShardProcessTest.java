@@ -47,18 +47,18 @@ class ShardProcessTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS", "KAFKA"})
+    @EnumSource(Mode.class)
     @DisplayName(
             "H2: no shard has two owners while processes pause, hang, die and lose their connection, and Redis restarts")
-    void faults(Mode mode) {
-        try (Servers servers = Servers.start(mode, Durability.ALWAYS)) {
+    void faults(Store.Kind mode) {
+        try (Store servers = mode.start(Durability.ALWAYS)) {
             Scenario scenario = new Scenario(servers);
             scenario.launch();
             for (int round = 0; round < ROUNDS; round++) {
                 scenario.launch();
                 scenario.isolate(processes::pause, processes::resume);
                 scenario.isolate(pid -> proxy(pid).hold(), pid -> proxy(pid).release());
-                scenario.hangAndRestartRedis();
+                scenario.hangAndRestartStore();
                 scenario.remove(processes::kill);
                 scenario.remove(processes::terminate);
             }
@@ -95,14 +95,14 @@ class ShardProcessTest {
     /** Each fault hits the oldest member. */
     private final class Scenario {
 
-        private final Servers servers;
+        private final Store servers;
 
-        Scenario(Servers servers) {
+        Scenario(Store servers) {
             this.servers = servers;
         }
 
         void launch() {
-            FaultProxy proxy = FaultProxy.to(servers.redis().port());
+            FaultProxy proxy = FaultProxy.to(servers.port());
             List<String> arguments = new ArrayList<>(servers.arguments());
             arguments.set(0, String.valueOf(proxy.port()));
             long pid = processes.launch(ShardMemberProcess.class, arguments);
@@ -120,15 +120,15 @@ class ShardProcessTest {
             assertLostTokensAreRefused(victim, before, after);
         }
 
-        void hangAndRestartRedis() {
+        void hangAndRestartStore() {
             List<Report> before = awaitBalance();
             long victim = members.get(0);
             processes.write(victim, "hang");
             processes.await(victim, "hang", TIMEOUT);
             launch();
             List<Report> after = awaitBalance();
-            servers.redis().kill();
-            servers.redis().start();
+            servers.kill();
+            servers.start();
             assertLostTokensAreRefused(victim, before, after);
         }
 
