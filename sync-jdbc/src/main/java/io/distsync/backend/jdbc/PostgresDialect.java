@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /** Calls the functions of {@code postgresql/V1__distsync.sql}. */
@@ -350,12 +352,24 @@ final class PostgresDialect implements Dialect {
             if (!statement.execute()) {
                 statement.getMoreResults();
             }
+            requireReplicated(statement.getWarnings());
             return reader.read(statement.getResultSet());
         } catch (SQLException e) {
             if (begins) {
                 rollBack(connection, e);
             }
             throw e;
+        }
+    }
+
+    /** If the wait for a synchronous standby is cancelled, the server only warns, although a failover can lose the commit. */
+    private static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
+        for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
+            if (warning instanceof PSQLWarning postgres
+                    && "SyncRepWaitForLSN"
+                            .equals(postgres.getServerErrorMessage().getRoutine())) {
+                throw new SQLException("the synchronous standby has not confirmed the commit", "40003", warning);
+            }
         }
     }
 
