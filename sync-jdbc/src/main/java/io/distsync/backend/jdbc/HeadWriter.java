@@ -18,7 +18,8 @@ final class HeadWriter {
         R run(Dialect dialect, Connection connection, Dialect.Locking locking) throws SQLException;
     }
 
-    private static final Dialect.Locking FIRST_WAIT = Dialect.Locking.waitingFor(Duration.ofMillis(100));
+    /** The wait on a common worker. It shrinks while topics are locked, so that many of them cannot add up to a stall. */
+    private static final Duration FIRST_WAIT = Duration.ofMillis(100);
 
     /** The locked topics share this time. After it, the caller learns that the call was not applied. */
     private static final Duration SECOND_WAIT = Duration.ofSeconds(1);
@@ -42,7 +43,7 @@ final class HeadWriter {
                                 action,
                                 effect,
                                 deadline,
-                                (dialect, connection) -> call.run(dialect, connection, FIRST_WAIT))
+                                (dialect, connection) -> call.run(dialect, connection, firstWait()))
                         .exceptionallyCompose(failure -> isLocked(failure)
                                 ? lockedTopics.submit(
                                         action,
@@ -50,6 +51,10 @@ final class HeadWriter {
                                         deadline,
                                         (dialect, connection) -> call.run(dialect, connection, secondWait()))
                                 : CompletableFuture.failedFuture(failure)));
+    }
+
+    private Dialect.Locking firstWait() {
+        return Dialect.Locking.waitingFor(FIRST_WAIT.dividedBy(Math.min(1 + lockedTopics.queued(), 10)));
     }
 
     private Dialect.Locking secondWait() {
