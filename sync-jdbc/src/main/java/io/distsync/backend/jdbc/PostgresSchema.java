@@ -41,7 +41,8 @@ final class PostgresSchema {
             FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace,
                 unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) privilege
             WHERE n.nspname = ?::text
-                AND c.relname IN ('sync_store', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence', 'sync_eviction')
+                AND c.relname IN (
+                    'sync_store', 'sync_grace', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence', 'sync_eviction')
                 AND NOT has_table_privilege(c.oid, privilege)""";
 
     /** A function keeps its search path when its schema is renamed or copied, and would then use other tables. */

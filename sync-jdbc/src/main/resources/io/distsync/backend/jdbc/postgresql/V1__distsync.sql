@@ -21,6 +21,12 @@ CREATE TABLE sync_store (
     dropped_epoch bigint NOT NULL   -- the highest epoch of any dropped topic
 );
 
+-- Has a row once the leases have received their grace period. The recovery from a crashed server process keeps the
+-- incarnation, but it empties every unlogged table.
+CREATE UNLOGGED TABLE sync_grace (
+    granted_at bigint NOT NULL
+);
+
 CREATE TABLE sync_topic (
     topic            text COLLATE "C" PRIMARY KEY,
     epoch            bigint NOT NULL,           -- the head: epoch, revision and link
@@ -136,14 +142,19 @@ CREATE FUNCTION sync_random_link() RETURNS bigint LANGUAGE sql AS $$
     SELECT uuid_hash_extended(gen_random_uuid(), 0) & 4611686018427387903
 $$;
 
--- In a new incarnation, renewable leases do not end until sync_sweep has given them their grace period.
+CREATE FUNCTION sync_needs_grace() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT incarnation FROM sync_store WHERE singleton) <> sync_incarnation() OR NOT EXISTS (SELECT FROM sync_grace);
+END $$;
+
+-- After an outage of the server, renewable leases do not end until sync_sweep has given them their grace period.
 CREATE FUNCTION sync_is_overdue(p_deadline bigint, p_renewable boolean, p_now bigint) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_deadline IS NULL OR p_deadline > p_now THEN
         RETURN false;
     END IF;
-    RETURN NOT p_renewable OR (SELECT incarnation FROM sync_store WHERE singleton) = sync_incarnation();
+    RETURN NOT p_renewable OR NOT sync_needs_grace();
 END $$;
 
 -- A followed topic reports its use at least twice in its idle time.
@@ -200,7 +211,7 @@ END $$;
 -- Locks --------------------------------------------------------------------------------------------------------------
 
 -- Prepares the transaction for a write. A joined transaction belongs to the application, and the timeout limits how
--- long it may stay idle while it holds a lock. Otherwise, the timeout limits the wait for a lock.
+-- long it may stay idle or leave a reply unread while it holds a lock. Otherwise, the timeout limits the wait for a lock.
 CREATE FUNCTION sync_begin(p_joined boolean, p_timeout integer) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_setting text;
@@ -209,6 +220,9 @@ BEGIN
         v_setting := set_config('lock_timeout', p_timeout::text, true);
     ELSIF current_setting('idle_in_transaction_session_timeout') = '0' THEN
         v_setting := set_config('idle_in_transaction_session_timeout', p_timeout::text, true);
+    END IF;
+    IF p_joined AND current_setting('tcp_user_timeout') = '0' THEN -- a session that is sending a reply is not idle
+        v_setting := set_config('tcp_user_timeout', p_timeout::text, true);
     END IF;
     IF current_setting('synchronous_commit') = 'off' THEN -- a crash recovery keeps the incarnation
         v_setting := set_config('synchronous_commit', 'on', true);
@@ -734,7 +748,7 @@ DECLARE
     v_unused  text[];
 BEGIN
     incarnation := sync_incarnation();
-    SELECT s.layout, s.oldest_layout, s.incarnation <> sync_incarnation()
+    SELECT s.layout, s.oldest_layout, sync_needs_grace()
             OR (SELECT min(deadline) FROM sync_entry) <= v_now OR (SELECT min(review_at) FROM sync_topic) <= v_now
             OR (SELECT min(due_at) FROM sync_eviction) <= v_now
         INTO STRICT layout, oldest_layout, needs_sweep FROM sync_store s WHERE singleton;
@@ -782,11 +796,13 @@ DECLARE
 BEGIN
     -- Holders could not renew while the store was away, so each renewable lease starts again. So does a fixed
     -- lease that would last too long, because the clock of this server is behind.
-    PERFORM FROM sync_store WHERE singleton AND incarnation <> sync_incarnation() FOR NO KEY UPDATE SKIP LOCKED;
+    PERFORM FROM sync_store WHERE singleton AND sync_needs_grace() FOR NO KEY UPDATE SKIP LOCKED;
     IF FOUND THEN
         UPDATE sync_entry SET deadline = sync_now() + ttl
             WHERE deadline IS NOT NULL AND (renewable OR deadline > sync_now() + ttl);
         UPDATE sync_store SET incarnation = sync_incarnation() WHERE singleton;
+        DELETE FROM sync_grace;
+        INSERT INTO sync_grace VALUES (v_now);
     END IF;
 
     WHILE NOT v_done LOOP -- repeats only while every topic is busy
@@ -875,3 +891,4 @@ BEGIN
 END $$;
 
 SELECT sync_initialize();
+INSERT INTO sync_grace VALUES (sync_now());
