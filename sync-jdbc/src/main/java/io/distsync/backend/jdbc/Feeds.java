@@ -41,7 +41,7 @@ final class Feeds {
         };
     }
 
-    /** Reports a state to all followers. One thread calls this method. */
+    /** Reports a state to all followers. Calls must not overlap. */
     void setState(State next) {
         state = next;
         feeds.values().forEach(feed -> feed.onState(next));

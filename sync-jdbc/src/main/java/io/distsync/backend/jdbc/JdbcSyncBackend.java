@@ -77,9 +77,10 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.settings = settings;
         this.scheduler = scheduler;
         this.database = new Database(dataSource, settings);
-        this.workers = new Workers("distsync-jdbc", settings.connections(), database, settings.timeout());
-        this.renewals = new Workers("distsync-jdbc-renewals", 1, database, settings.timeout());
-        Workers lockedTopics = new Workers("distsync-jdbc-locked", 1, database, settings.timeout());
+        Watchdog watchdog = new Watchdog(database, scheduler, settings.timeout());
+        this.workers = new Workers("distsync-jdbc", settings.connections(), database, watchdog, settings.timeout());
+        this.renewals = new Workers("distsync-jdbc-renewals", 1, database, watchdog, settings.timeout());
+        Workers lockedTopics = new Workers("distsync-jdbc-locked", 1, database, watchdog, settings.timeout());
         this.pools = List.of(workers, renewals, lockedTopics);
         this.writer = new HeadWriter(database, workers, lockedTopics);
         this.joinable = new JoinableConnections(workers);
@@ -87,7 +88,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
         Sweeper sweeper =
                 new Sweeper(workers, announcer, outbox, settings.heartbeat().multipliedBy(3), this::expireAndRead);
-        this.monitor = new Monitor(database, settings, pools, feeds, announcer, sweeper);
+        this.monitor = new Monitor(database, watchdog, settings, pools, feeds, announcer, sweeper);
     }
 
     /**
@@ -391,9 +392,10 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         }
 
         /**
-         * Sets how long a {@linkplain JdbcSyncBackend#join joined} transaction may stay idle once it has locked a topic or a
-         * fence. The server then ends its session, so that a paused process cannot block other writers. The range is 100 ms
-         * to 1 hour, and the default is 10 s. The server's {@code idle_in_transaction_session_timeout} takes precedence.
+         * Sets how long a {@linkplain JdbcSyncBackend#join joined} transaction may stay idle, or leave a reply unread, once it
+         * has locked a topic or a fence. The server then ends its session, so that a paused process cannot block other
+         * writers. The range is 100 ms to 1 hour, and the default is 10 s. The server's {@code
+         * idle_in_transaction_session_timeout} and {@code tcp_user_timeout} take precedence.
          */
         public Builder transactionIdleTimeout(Duration value) {
             transactionIdleTimeout =

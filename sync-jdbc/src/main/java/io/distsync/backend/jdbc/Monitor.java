@@ -35,6 +35,7 @@ final class Monitor {
     private static final int POLL_PAUSE_FACTOR = 9;
 
     private final Database database;
+    private final Watchdog watchdog;
     private final JdbcSettings settings;
     private final List<Workers> pools;
     private final Feeds feeds;
@@ -55,12 +56,14 @@ final class Monitor {
     /** Creates a monitor that is not running. The first of the pools sends the probes. */
     Monitor(
             Database database,
+            Watchdog watchdog,
             JdbcSettings settings,
             List<Workers> pools,
             Feeds feeds,
             Announcer announcer,
             Sweeper sweeper) {
         this.database = database;
+        this.watchdog = watchdog;
         this.settings = settings;
         this.pools = pools;
         this.feeds = feeds;
@@ -178,7 +181,10 @@ final class Monitor {
 
     private void beat(Dialect dialect, Connection current, boolean withHeads) throws SQLException {
         List<String> topics = withHeads ? feeds.takeTopics() : List.of();
-        Dialect.Pulse pulse = dialect.heartbeat(current, topics);
+        Dialect.Pulse pulse = watchdog.watch(
+                        (sql, on) -> sql.heartbeat(on, topics),
+                        () -> onFailure(new SQLException("the heartbeat could not be sent")))
+                .run(dialect, current);
         if (incarnation != null && incarnation != pulse.incarnation()) {
             JdbcLogEvent.REPLACED.on(log).log("The database was restarted, promoted or restored");
             if (unreachableSince == null) { // each follower must check its own position

@@ -37,13 +37,15 @@ final class Workers {
     private static final Duration CLOSE_AFTER = Duration.ofMinutes(1);
 
     private final Database database;
+    private final Watchdog watchdog;
     private final Duration timeout;
     private final ThreadPoolExecutor threads;
     private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
     private final AtomicInteger generation = new AtomicInteger();
 
-    Workers(String name, int size, Database database, Duration timeout) {
+    Workers(String name, int size, Database database, Watchdog watchdog, Duration timeout) {
         this.database = database;
+        this.watchdog = watchdog;
         this.timeout = timeout;
         AtomicInteger count = new AtomicInteger();
         this.threads = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
@@ -85,7 +87,7 @@ final class Workers {
                         throw BackendUnavailableException.busy(action + " has waited for more than "
                                 + timeout.toMillis() + " ms behind other calls to the database");
                     }
-                    result.complete(run(action, effect, call));
+                    result.complete(run(action, effect, effect == Effect.WRITE ? watched(action, call, result) : call));
                 } catch (JdbcSetupException e) {
                     result.completeExceptionally(new RejectedException(String.valueOf(e.getMessage()), e));
                 } catch (Throwable e) {
@@ -96,6 +98,14 @@ final class Workers {
             result.completeExceptionally(closed());
         }
         return result;
+    }
+
+    /** Only a write has a large request. A read may need a long time for its reply. */
+    private <R> Database.Call<R> watched(String action, Database.Call<R> call, CompletableFuture<R> result) {
+        return watchdog.watch(
+                call,
+                () -> result.completeExceptionally(new OutcomeUnknownException(
+                        action + " may have been applied: the database did not reply in time")));
     }
 
     /** Makes one attempt on the calling thread. */
