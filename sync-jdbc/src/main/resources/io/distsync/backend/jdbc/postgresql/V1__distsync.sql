@@ -221,8 +221,8 @@ BEGIN
     ELSIF current_setting('idle_in_transaction_session_timeout') = '0' THEN
         v_setting := set_config('idle_in_transaction_session_timeout', p_timeout::text, true);
     END IF;
-    IF p_joined AND current_setting('tcp_user_timeout') = '0' THEN -- a session that is sending a reply is not idle
-        v_setting := set_config('tcp_user_timeout', p_timeout::text, true);
+    IF current_setting('tcp_user_timeout') = '0' THEN -- a session that is sending a reply is not idle
+        v_setting := set_config('tcp_user_timeout', CASE WHEN p_joined THEN p_timeout::text ELSE '10s' END, true);
     END IF;
     IF current_setting('synchronous_commit') = 'off' THEN -- a crash recovery keeps the incarnation
         v_setting := set_config('synchronous_commit', 'on', true);
