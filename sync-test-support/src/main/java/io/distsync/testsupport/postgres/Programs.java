@@ -62,6 +62,18 @@ final class Programs {
         return result;
     }
 
+    /**
+     * Returns a command that leaves the terminal's process group and keeps its process id. Otherwise, Ctrl-C would stop a server
+     * while the JVM still needs it to shut down. macOS has no {@code setsid}.
+     */
+    static List<String> detached(List<String> command) {
+        Stream<String> prefix = Stream.of(List.of("setsid"), List.of("perl", "-e", "setpgrp; exec @ARGV", "--"))
+                .filter(words -> path().anyMatch(directory -> Files.isExecutable(directory.resolve(words.get(0)))))
+                .limit(1)
+                .flatMap(List::stream);
+        return Stream.concat(prefix, command.stream()).toList();
+    }
+
     /** Makes the servers' user the owner of a file, or of a directory and its content. */
     static void handOver(Path path) {
         if (ROOT) {

@@ -159,7 +159,9 @@ final class ServerProcess implements AutoCloseable {
 
     private static Process launch(List<String> command, Redirect output) {
         try {
-            return Programs.builder(command).redirectOutput(output).start();
+            return Programs.builder(Programs.detached(command))
+                    .redirectOutput(output)
+                    .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -25,6 +25,18 @@ class PostgresServerTest {
         assertThat(shared.query("postgres", "SHOW unix_socket_directories")).isEmpty();
     }
 
+    /** A terminal sends Ctrl-C to the process group of the JVM. */
+    @Test
+    void runsInItsOwnProcessGroup() {
+        String pid = Programs.read(shared.data().resolve("postmaster.pid"))
+                .lines()
+                .findFirst()
+                .orElseThrow();
+
+        // The signal 0 only checks that the group exists.
+        assertThat(Programs.run("sh", "-c", "kill -s 0 -- -" + pid)).isEmpty();
+    }
+
     @Test
     void protectsTheSharedServer() {
         assertThatIllegalStateException().isThrownBy(shared::kill).withMessageContaining("shared server");
