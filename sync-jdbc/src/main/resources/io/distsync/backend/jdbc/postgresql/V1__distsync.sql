@@ -27,6 +27,7 @@ CREATE UNLOGGED TABLE sync_grace (
     granted_at bigint NOT NULL
 );
 
+-- The head of a dropped topic has the name "dropped <topic>" until sync_purge has deleted the rows of the topic.
 CREATE TABLE sync_topic (
     topic            text COLLATE "C" PRIMARY KEY,
     epoch            bigint NOT NULL,           -- the head: epoch, revision and link
@@ -147,14 +148,15 @@ BEGIN
     RETURN (SELECT incarnation FROM sync_store WHERE singleton) <> sync_incarnation() OR NOT EXISTS (SELECT FROM sync_grace);
 END $$;
 
--- After an outage of the server, renewable leases do not end until sync_sweep has given them their grace period.
-CREATE FUNCTION sync_is_overdue(p_deadline bigint, p_renewable boolean, p_now bigint) RETURNS boolean
+-- Holders could not renew during an outage of the server, so each renewable lease starts again with the next sweep. That
+-- sweep only records the time, because an event store may have millions of such leases.
+CREATE FUNCTION sync_is_overdue(p_deadline bigint, p_ttl bigint, p_renewable boolean, p_now bigint) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_deadline IS NULL OR p_deadline > p_now THEN
         RETURN false;
     END IF;
-    RETURN NOT p_renewable OR NOT sync_needs_grace();
+    RETURN NOT p_renewable OR NOT sync_needs_grace() AND (SELECT max(granted_at) FROM sync_grace) + p_ttl <= p_now;
 END $$;
 
 -- A followed topic reports its use at least twice in its idle time.
@@ -246,7 +248,11 @@ BEGIN
         INSERT INTO sync_topic (topic, epoch, next_epoch, base_epoch, incarnation, used_at)
             VALUES (p_topic, 0, 0, 0, sync_incarnation(), sync_now()) ON CONFLICT (topic) DO NOTHING;
         CONTINUE WHEN NOT FOUND;
-        IF EXISTS (SELECT FROM sync_entry WHERE topic = p_topic)
+        DELETE FROM sync_topic WHERE topic = 'dropped ' || p_topic;
+        IF FOUND THEN
+            DELETE FROM sync_entry WHERE topic = p_topic;
+            DELETE FROM sync_log WHERE topic = p_topic;
+        ELSIF EXISTS (SELECT FROM sync_entry WHERE topic = p_topic)
                 OR EXISTS (SELECT FROM sync_log WHERE topic = p_topic) THEN
             RAISE SQLSTATE 'DS001' USING MESSAGE = 'sync_entry or sync_log has rows of the topic, but sync_topic has none';
         END IF;
@@ -348,7 +354,7 @@ BEGIN
     FOREACH v_key IN ARRAY p_keys LOOP
         -- A concurrent renewal locks the row, and PostgreSQL then evaluates the condition again.
         DELETE FROM sync_entry
-            WHERE topic = head.topic AND key = v_key AND sync_is_overdue(deadline, renewable, p_now)
+            WHERE topic = head.topic AND key = v_key AND sync_is_overdue(deadline, ttl, renewable, p_now)
             RETURNING epoch, revision, link INTO expired;
         CONTINUE WHEN NOT FOUND;
         v_link := sync_random_link() + 1;
@@ -376,7 +382,7 @@ END $$;
 
 CREATE FUNCTION sync_entry_reply(entry sync_entry, p_now bigint) RETURNS sync_reply LANGUAGE sql STABLE AS $$
     SELECT ROW(
-        CASE WHEN entry.deadline <= p_now AND sync_is_overdue(entry.deadline, entry.renewable, p_now)
+        CASE WHEN entry.deadline <= p_now AND sync_is_overdue(entry.deadline, entry.ttl, entry.renewable, p_now)
             THEN 'overdue' ELSE 'entry' END,
         NULL, entry.epoch, entry.revision, entry.link, entry.key, entry.payload, entry.lease, NULL, NULL, NULL)::sync_reply
 $$;
@@ -392,8 +398,9 @@ RETURNS SETOF sync_reply LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_high bytea := coalesce(p_high, decode(repeat('ff', 2049), 'hex')); -- above the longest key
 BEGIN
-    IF p_keys IS NOT NULL THEN
-        RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM sync_entry e WHERE topic = p_topic AND key = ANY (p_keys);
+    IF p_keys IS NOT NULL THEN -- with "key = ANY" or a plain join, a plan for a small table would scan the topic
+        RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM unnest(p_keys) AS wanted,
+            LATERAL (SELECT * FROM sync_entry WHERE topic = p_topic AND key = wanted OFFSET 0) e;
     ELSIF p_limit > 0 THEN
         RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM sync_entry e
             WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY e.key LIMIT p_limit;
@@ -428,20 +435,23 @@ RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$
 DECLARE
     v_replies sync_reply[];
     v_overdue bytea[];
+    v_size    integer := p_limit;
     reply     sync_reply;
 BEGIN
     LOOP
         v_replies := '{}';
         v_overdue := '{}';
-        FOR reply IN SELECT * FROM sync_select(head.topic, p_keys, p_low, p_high, p_limit, p_now) LOOP
+        FOR reply IN SELECT * FROM sync_select(head.topic, p_keys, p_low, p_high, v_size, p_now) LOOP
             IF reply.tag = 'overdue' THEN
                 v_overdue := v_overdue || reply.key;
             ELSE
                 v_replies := v_replies || reply;
+                EXIT WHEN p_keys IS NULL AND cardinality(v_replies) = abs(p_limit);
             END IF;
         END LOOP;
         EXIT WHEN cardinality(v_overdue) = 0;
         head := sync_expire(head, coalesce(p_keys, v_overdue), p_now);
+        v_size := 2 * v_size; -- each round passes the entries that the earlier rounds have deleted
     END LOOP;
     RETURN NEXT sync_head_reply('page', 0, head.epoch, head.revision, head.link);
     FOREACH reply IN ARRAY v_replies LOOP
@@ -722,7 +732,7 @@ BEGIN
         v_outcomes[i] := 'g';
         CONTINUE WHEN NOT EXISTS (
             SELECT FROM sync_entry WHERE topic = p_topics[i] AND key = p_keys[i] AND lease = p_leases[i]
-                AND NOT sync_is_overdue(deadline, renewable, sync_now()));
+                AND NOT sync_is_overdue(deadline, ttl, renewable, sync_now()));
         IF cardinality(p_topics) > 1 THEN
             v_outcomes[i] := 'b';
             PERFORM FROM sync_entry WHERE topic = p_topics[i] AND key = p_keys[i] FOR NO KEY UPDATE SKIP LOCKED;
@@ -730,7 +740,7 @@ BEGIN
         END IF;
         UPDATE sync_entry SET deadline = sync_now() + ttl
             WHERE topic = p_topics[i] AND key = p_keys[i] AND lease = p_leases[i]
-                AND NOT sync_is_overdue(deadline, renewable, sync_now());
+                AND NOT sync_is_overdue(deadline, ttl, renewable, sync_now());
         v_outcomes[i] := CASE WHEN FOUND THEN 'r' ELSE 'g' END;
     END LOOP;
     RETURN array_to_string(v_outcomes, '');
@@ -761,9 +771,9 @@ BEGIN
     END IF;
 END $$;
 
--- Drops a topic that is still idle at a second look, which leaves its subscribers time to report. The caller holds the
--- head.
-CREATE FUNCTION sync_review(head sync_topic, p_now bigint, p_second_look integer) RETURNS void LANGUAGE plpgsql AS $$
+-- Drops a topic that is still idle at a second look, which leaves its subscribers time to report. Returns whether it
+-- has dropped the topic. The caller holds the head.
+CREATE FUNCTION sync_review(head sync_topic, p_now bigint, p_second_look integer) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_idle_at bigint := head.used_at + head.idle_millis;
 BEGIN
@@ -776,10 +786,28 @@ BEGIN
         UPDATE sync_topic SET review_at = p_now + p_second_look WHERE topic = head.topic;
     ELSE
         UPDATE sync_store SET dropped_epoch = head.next_epoch WHERE singleton AND dropped_epoch < head.next_epoch;
-        DELETE FROM sync_entry WHERE topic = head.topic;
-        DELETE FROM sync_log WHERE topic = head.topic;
-        DELETE FROM sync_topic WHERE topic = head.topic;
+        UPDATE sync_topic SET topic = 'dropped ' || topic WHERE topic = head.topic;
+        RETURN true;
     END IF;
+    RETURN false;
+END $$;
+
+-- Deletes at most p_limit rows of a dropped topic, and its head after the last row. Returns the number of rows. The
+-- caller holds that head.
+CREATE FUNCTION sync_purge(p_topic text, p_limit integer) RETURNS integer LANGUAGE plpgsql AS $$
+DECLARE
+    v_entries tid[] := ARRAY(SELECT ctid FROM sync_entry WHERE topic = p_topic LIMIT p_limit);
+    v_commits tid[] := ARRAY(SELECT ctid FROM sync_log WHERE topic = p_topic LIMIT p_limit - cardinality(v_entries));
+    v_rows    integer := cardinality(v_entries) + cardinality(v_commits);
+BEGIN
+    DELETE FROM sync_entry WHERE ctid = ANY (v_entries);
+    DELETE FROM sync_log WHERE ctid = ANY (v_commits);
+    IF v_rows < p_limit THEN
+        DELETE FROM sync_topic WHERE topic = 'dropped ' || p_topic;
+    ELSE -- other topics have their turn first
+        UPDATE sync_topic SET review_at = sync_now() WHERE topic = 'dropped ' || p_topic;
+    END IF;
+    RETURN v_rows;
 END $$;
 
 -- Expires overdue entries and reviews idle topics, at most p_limit of each. Returns a row for each topic that it has
@@ -791,28 +819,39 @@ DECLARE
     v_now   bigint := sync_now();
     v_busy  text[] := '{}';
     v_done  boolean := false;
+    v_rows  integer := 5000; -- the rows of dropped topics that this call may still delete
+    v_grace bigint;
+    v_key   bytea;
     head    sync_topic;
     due     record;
 BEGIN
-    -- Holders could not renew while the store was away, so each renewable lease starts again. So does a fixed
-    -- lease that would last too long, because the clock of this server is behind.
-    PERFORM FROM sync_store WHERE singleton AND sync_needs_grace() FOR NO KEY UPDATE SKIP LOCKED;
+    -- Start the grace period after an outage. Its start is in the future if the clock has jumped back.
+    PERFORM FROM sync_store WHERE singleton AND (sync_needs_grace() OR (SELECT max(granted_at) FROM sync_grace) > sync_now())
+        FOR NO KEY UPDATE SKIP LOCKED;
     IF FOUND THEN
-        UPDATE sync_entry SET deadline = sync_now() + ttl
-            WHERE deadline IS NOT NULL AND (renewable OR deadline > sync_now() + ttl);
+        -- These leases would last too long, because the clock of this server is behind.
+        UPDATE sync_entry SET deadline = sync_now() + ttl WHERE deadline > v_now AND deadline > sync_now() + ttl;
         UPDATE sync_store SET incarnation = sync_incarnation() WHERE singleton;
         DELETE FROM sync_grace;
-        INSERT INTO sync_grace VALUES (v_now);
+        INSERT INTO sync_grace VALUES (sync_now());
     END IF;
+    SELECT max(granted_at) INTO v_grace FROM sync_grace;
 
     WHILE NOT v_done LOOP -- repeats only while every topic is busy
         v_done := NULL;
         FOR due IN
-            SELECT topic, array_agg(key ORDER BY deadline) AS keys FROM (
-                SELECT topic, key, deadline FROM sync_entry
+            SELECT topic, array_agg(key ORDER BY deadline) AS keys,
+                array_agg(key) FILTER (WHERE renewable AND v_grace + ttl > v_now) AS in_grace
+            FROM (
+                SELECT topic, key, deadline, ttl, renewable FROM sync_entry
                 WHERE deadline <= v_now AND topic <> ALL (v_busy) ORDER BY deadline LIMIT p_limit) overdue
             GROUP BY topic
         LOOP
+            FOREACH v_key IN ARRAY coalesce(due.in_grace, '{}') LOOP -- later sweeps must not find these leases again
+                PERFORM FROM sync_entry WHERE topic = due.topic AND key = v_key AND renewable FOR NO KEY UPDATE SKIP LOCKED;
+                CONTINUE WHEN NOT FOUND;
+                UPDATE sync_entry SET deadline = greatest(deadline, v_grace + ttl) WHERE topic = due.topic AND key = v_key;
+            END LOOP;
             visited := due.topic;
             new_head := NULL;
             busy_keys := NULL;
@@ -834,9 +873,14 @@ BEGIN
     FOR head IN
         SELECT * FROM sync_topic WHERE review_at <= v_now ORDER BY review_at LIMIT p_limit FOR NO KEY UPDATE SKIP LOCKED
     LOOP
-        PERFORM sync_review(head, v_now, p_second_look);
+        IF starts_with(head.topic, 'dropped ') THEN
+            v_rows := v_rows - sync_purge(substr(head.topic, 9), v_rows);
+        ELSIF sync_review(head, v_now, p_second_look) THEN
+            v_rows := v_rows - sync_purge(head.topic, v_rows);
+        END IF;
         visited := head.topic;
         RETURN NEXT;
+        EXIT WHEN v_rows = 0;
     END LOOP;
 END $$;
 
