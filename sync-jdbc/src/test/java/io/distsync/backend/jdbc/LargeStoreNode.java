@@ -29,7 +29,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Queue;
@@ -124,12 +123,13 @@ final class LargeStoreNode {
 
     // --- topics and maps --------------------------------------------------------------------------------------------
 
-    /** The views stay open during all later steps. */
+    /** The views stay open until the next restart. */
     private void subscribeToTopics() {
-        List<DistributedSync<Long>> views = new ArrayList<>();
-        for (int i = 0; i < topics; i++) {
-            views.add(service.sync(topic(i)));
-        }
+        List<CompletableFuture<DistributedSync<Long>>> opening = IntStream.range(0, topics)
+                .mapToObj(i -> service.syncAsync(topic(i)))
+                .toList();
+        List<DistributedSync<Long>> views =
+                opening.stream().map(CompletableFuture::join).toList();
         assertThat(views).allMatch(view -> view.get() == 1);
         try (JdbcSyncBackend remote =
                         JdbcSyncBackend.builder(dataSource).timeout(TIMEOUT).build();
