@@ -12,6 +12,7 @@ import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,13 +41,10 @@ class PostgresBacklogTest {
         SyncMap<String> map = startToDrop();
 
         assertThat(map.read(Selection.first("", 10)).entries()).isEmpty();
-        assertThat(store.holds("count(*) > 0 FROM sync_entry")).isTrue();
+        assertThat(hasRows("sync_entry", "> 0")).isTrue();
 
         sweep();
-        assertThat(
-                        store.holds(
-                                "NOT EXISTS (TABLE sync_entry) AND NOT EXISTS (TABLE sync_log) AND NOT EXISTS (TABLE sync_topic)"))
-                .isTrue();
+        assertThat(List.of("sync_entry", "sync_log", "sync_topic")).allMatch(table -> hasRows(table, "= 0"));
     }
 
     @Test
@@ -73,8 +71,7 @@ class PostgresBacklogTest {
 
         store.execute("UPDATE clock SET now = now + 59999");
         sweep();
-        assertThat(store.holds("count(*) = " + (ENTRIES + 1) + " FROM sync_entry"))
-                .isTrue();
+        assertThat(hasRows("sync_entry", "= " + (ENTRIES + 1))).isTrue();
         assertThat(map.get("first")).isPresent();
 
         store.execute("UPDATE clock SET now = now + 1");
@@ -108,7 +105,7 @@ class PostgresBacklogTest {
                 .isTrue();
         store.execute("COMMIT");
 
-        assertThat(store.holds("count(*) = 1 FROM sync_entry")).isTrue();
+        assertThat(hasRows("sync_entry", "= 1")).isTrue();
     }
 
     private SyncMap<String> startToDrop() {
@@ -127,8 +124,12 @@ class PostgresBacklogTest {
         store.execute("""
                 INSERT INTO sync_entry (topic, key, epoch, revision, link, deadline, ttl, renewable, lease, payload)
                 SELECT topic, key || int4send(n), epoch, revision, link, deadline, ttl, renewable, lease, payload
-                FROM sync_entry, generate_series(1, %d) n""".formatted(ENTRIES));
+                FROM sync_entry, generate_series(1, %d) n WHERE topic = 'map'""".formatted(ENTRIES));
         return map;
+    }
+
+    private boolean hasRows(String table, String comparison) {
+        return store.holds("count(*) " + comparison + " FROM " + table + " WHERE topic <> ''");
     }
 
     private void sweep() {

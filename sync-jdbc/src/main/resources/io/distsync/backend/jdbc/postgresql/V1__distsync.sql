@@ -935,4 +935,4 @@ BEGIN
 END $$;
 
 SELECT sync_initialize();
-INSERT INTO sync_grace VALUES (sync_now());
+INSERT INTO sync_grace VALUES (0);
