@@ -44,8 +44,10 @@ class CheckoutApiTest {
     }
 
     @BeforeEach
-    void deliver() {
-        assertThat(api.post("/api/checkout/deliveries").status()).isEqualTo(200);
+    void refillTheStock() {
+        if (consistentLedger().stock().available() < 10) {
+            assertThat(api.post("/api/checkout/deliveries").status()).isEqualTo(200);
+        }
         before = consistentLedger();
     }
 
