@@ -132,7 +132,8 @@ class OperatorDocumentsTest {
         Set<String> paths = new TreeSet<>();
         paths(SyncEndpoint.ServiceDescriptor.class, "", paths);
         paths(SyncEndpoint.TopicDescriptor.class, "", paths);
-        String sources = Stream.of("Health", "ServerInfo", "CircuitBreakerBackend", "StatusSection")
+        String sources = Stream.of(
+                        "Health", "ServerInfo", "CircuitBreakerBackend", "StatusSection", "Monitor", "Dialect")
                 .flatMap(name -> Repository.publishedSources().stream()
                         .filter(source -> source.getFileName().toString().contains(name)))
                 .map(Repository::read)
