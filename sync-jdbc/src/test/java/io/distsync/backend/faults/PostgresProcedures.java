@@ -17,8 +17,8 @@ final class PostgresProcedures {
 
     private static final String SCRIPT =
             "sync-jdbc/src/main/resources/io/distsync/backend/jdbc/postgresql/V1__distsync.sql";
-    private static final String TABLES =
-            "sync.sync_store, sync.sync_log, sync.sync_entry, sync.sync_fence, sync.sync_topic";
+    private static final List<String> TABLES =
+            List.of("sync.sync_store", "sync.sync_log", "sync.sync_entry", "sync.sync_fence", "sync.sync_topic");
 
     private final PostgresDeployment shop;
     private final ManualCommands manual;
@@ -136,7 +136,7 @@ final class PostgresProcedures {
             }
             for (String options : List.of("--data-only", "--data-only --jobs=4")) {
                 shop.awaitWork();
-                server.execute(DATABASE, "TRUNCATE " + TABLES);
+                server.execute(DATABASE, "TRUNCATE " + String.join(", ", TABLES));
                 shop.run(server, "pg_restore --exit-on-error --dbname=shop " + options + " shop.dump");
             }
             shop.awaitWork();
@@ -149,8 +149,8 @@ final class PostgresProcedures {
         PostgresServer server = shop.startServer(PostgresServer.builder().setting("wal_level", "logical"));
         server.execute(DATABASE, "CREATE PUBLICATION everything FOR ALL TABLES");
         shop.startOn(server);
-        server.execute(DATABASE, "VACUUM FULL " + TABLES);
-        for (String table : TABLES.split(", ")) { // the load alone does not write to every table
+        server.execute(DATABASE, "VACUUM FULL " + String.join(", ", TABLES));
+        for (String table : TABLES) { // the load alone does not write to every table
             server.execute(DATABASE, "DELETE FROM " + table + " WHERE false");
         }
     }
