@@ -27,9 +27,6 @@ class PostgresFaultsTest extends StoreFaultScenarios {
     /** A field of each {@link Ledger}. The name of the function would not do, because the driver sends it only at first. */
     static final String COMMIT_TEXT = "writeId";
 
-    private static final Supplier<Store> SMALL_DISK =
-            () -> PostgresStore.launch(PostgresServer.builder().smallDisk());
-
     @Override
     Store startStore() {
         return PostgresStore.launch();
@@ -73,7 +70,9 @@ class PostgresFaultsTest extends StoreFaultScenarios {
     @Test
     @DisplayName("the disk has no room for the tables, and then none for the write-ahead log")
     void fullDisk() throws Exception {
-        runScenario(SMALL_DISK, Settings.DEFAULT, NO_LOSS, (run, random) -> {
+        Supplier<Store> small =
+                () -> PostgresStore.launch(PostgresServer.builder().smallDisk());
+        runScenario(small, Settings.DEFAULT, NO_LOSS, (run, random) -> {
             PostgresStore store = postgres(run);
             store.server().fillDisk();
             eventually().until(() -> store.logged("could not extend file") >= 20);

@@ -227,12 +227,13 @@ class PostgresRecoveryTest {
             dataSource.setSendBufferSize(8_192);
             try (JdbcSyncBackend backend = JdbcSyncBackend.builder(dataSource)
                     .timeout(Duration.ofSeconds(1))
-                    .heartbeat(Duration.ofSeconds(2))
-                    .sweep(Duration.ofSeconds(2))
+                    .heartbeat(Duration.ofSeconds(3))
+                    .sweep(Duration.ofSeconds(3))
                     .build()) {
                 eventually().until(() -> backend.info().details().containsKey("feed"));
+                eventually().until(() -> store.sessions("state = 'idle' AND query LIKE '%sync_heartbeat%'") > 0);
                 silent.hold();
-                for (int i = 0; i < 2_000; i++) {
+                for (int i = 0; i < 4_000; i++) {
                     var unused =
                             backend.follow("t".repeat(190) + i, Version.ABSENT, Scope.entries(), new NoOpListener());
                 }
