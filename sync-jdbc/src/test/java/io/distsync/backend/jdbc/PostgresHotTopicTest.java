@@ -40,6 +40,9 @@ class PostgresHotTopicTest {
     /** The growth of the tables for one update and one lock if nothing is vacuumed. */
     private static final long BYTES_PER_ROUND = 1_400;
 
+    /** The size that the tables can reach before autovacuum finds enough dead rows. */
+    private static final long BYTES_BELOW_THRESHOLDS = 4 << 20;
+
     @Test
     @Timeout(3_600)
     void tablesLevelOff() throws SQLException {
@@ -86,7 +89,7 @@ class PostgresHotTopicTest {
 
             assertThat(bytes(server, "sync_topic") + bytes(server, "sync_entry") + bytes(server, "sync_log"))
                     .as("the size after %d rounds", rounds)
-                    .isLessThan((1 << 20) + (4 + SNAPSHOT_INTERVALS) * busiest * BYTES_PER_ROUND);
+                    .isLessThan(BYTES_BELOW_THRESHOLDS + (4 + SNAPSHOT_INTERVALS) * busiest * BYTES_PER_ROUND);
             assertThat(number(server, "SELECT count(*) FROM sync_entry WHERE topic <> ''"))
                     .isLessThanOrEqualTo(held.size() + 2);
             assertThat(held).allMatch(LockGrant::isValid);

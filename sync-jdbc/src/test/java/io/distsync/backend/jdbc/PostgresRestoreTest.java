@@ -214,7 +214,11 @@ class PostgresRestoreTest {
     }
 
     private boolean hasAllPrimaryKeys() {
-        return "5".equals(server.query(database, "SELECT count(*) FROM pg_class WHERE relname LIKE 'sync%pkey'"));
+        return "5"
+                .equals(
+                        server.query(
+                                database,
+                                "SELECT count(*) FROM pg_class WHERE relname LIKE 'sync%pkey' AND relname <> 'sync_eviction_pkey'"));
     }
 
     private Version write(JdbcSyncBackend backend) {
