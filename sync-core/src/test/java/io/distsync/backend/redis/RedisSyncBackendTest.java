@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult.Committed;
@@ -371,6 +372,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
             await().atMost(BOUND).until(recorder::isCurrent);
             assertThat(early.info().unreachableSince()).isNull();
             assertThat(early.info().details()).containsEntry("durability", "append-only file, appendfsync always");
+            assertThat(early.info().details()).containsEntry(BackendInfo.EVENT_CAPACITY, "1073741824");
         } finally {
             awaitReconnect();
         }
