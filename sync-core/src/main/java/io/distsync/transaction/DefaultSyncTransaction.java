@@ -62,6 +62,16 @@ final class DefaultSyncTransaction implements SyncTransaction {
     }
 
     @Override
+    public <E> List<RecordedEvent<E>> readBackwards(EventStore<E> store, String stream, long before, int limit) {
+        return call(store, Access.READ, joined -> joined.readBackwards(stream, before, limit));
+    }
+
+    @Override
+    public long version(EventStore<?> store, String stream) {
+        return call(store, Access.READ, joined -> joined.version(stream));
+    }
+
+    @Override
     public <S> Aggregate<S> load(Aggregates<S, ?, ?> aggregates, String stream) {
         return call(aggregates, Access.READ, joined -> joined.load(stream));
     }

@@ -98,6 +98,12 @@ public interface SyncTransaction {
     /** Reads a stream forwards, as {@link EventStore#read} does. */
     <E> List<RecordedEvent<E>> read(EventStore<E> store, String stream, long after, int limit);
 
+    /** Reads a stream backwards, as {@link EventStore#readBackwards} does. */
+    <E> List<RecordedEvent<E>> readBackwards(EventStore<E> store, String stream, long before, int limit);
+
+    /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
+    long version(EventStore<?> store, String stream);
+
     /** Returns the current state of a stream, as {@link Aggregates#load} does. */
     <S> Aggregate<S> load(Aggregates<S, ?, ?> aggregates, String stream);
 

@@ -149,6 +149,11 @@ abstract class JoinedCommitsContract {
             assertThat(tx.handle(accounts, "account", -2).state()).isEqualTo(new Balance(3));
             assertThat(tx.load(accounts, "account").version()).isEqualTo(2);
             assertThat(tx.read(events, "account", 0, 10)).hasSize(2);
+            assertThat(tx.version(events, "account")).isEqualTo(2);
+            assertThat(tx.readBackwards(events, "account", Long.MAX_VALUE, 1)
+                            .get(0)
+                            .number())
+                    .isEqualTo(2);
             assertThat(view.get()).isZero();
             assertThat(sync.fetchLatest(stock)).isEmpty();
             assertThat(events.version("account")).isZero();
