@@ -93,7 +93,7 @@ class PostgresRecoveryTest {
             get(backend.commit(put(TOPIC, "renewable", LeaseRule.set("id", LEASE))));
             get(backend.commit(put(TOPIC, "fixed", LeaseRule.fixed(LEASE))));
         }
-        store.execute("UPDATE sync_entry SET deadline = sync_now() - 1");
+        store.execute("UPDATE sync_entry SET deadline = sync_now() - 1 WHERE lease IS NOT NULL");
     }
 
     private static void assertOnlyTheRenewableLeaseSurvives(PostgresStore recovered) {
@@ -104,8 +104,8 @@ class PostgresRecoveryTest {
             assertThat(get(backend.keepAlive(List.of(new Lease(TOPIC, "renewable", "id")))))
                     .isEmpty();
 
-            recovered.execute("UPDATE sync_entry SET deadline = sync_now() - 1");
-            eventually().until(() -> recovered.number("SELECT count(*) FROM sync_entry") == 0);
+            recovered.execute("UPDATE sync_entry SET deadline = sync_now() - 1 WHERE lease IS NOT NULL");
+            eventually().until(() -> recovered.number("SELECT count(*) FROM sync_entry WHERE lease IS NOT NULL") == 0);
         }
     }
 
@@ -195,7 +195,7 @@ class PostgresRecoveryTest {
                 assertThat(get(retry)).isInstanceOf(CommitResult.Committed.class);
             }
             assertThat(StoreReader.changes(backend, TOPIC)).hasSize(2);
-            eventually().until(() -> standby.number("SELECT count(*) FROM sync_log") == 2);
+            eventually().until(() -> standby.number("SELECT count(*) FROM sync_log WHERE sender IS NOT NULL") == 2);
         }
     }
 
