@@ -127,7 +127,7 @@ final class Teller {
 
     private void transfer(Connection connection, SyncTransaction transaction, String id) throws SQLException {
         String account = "account-" + random.nextInt(5);
-        long amount = 1 + random.nextInt(1_000);
+        long amount = 1L + random.nextInt(1_000);
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO transfer VALUES (?, ?, ?)")) {
             insert.setString(1, id);
             insert.setString(2, account);
