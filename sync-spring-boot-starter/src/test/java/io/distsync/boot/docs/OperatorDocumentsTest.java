@@ -56,6 +56,9 @@ class OperatorDocumentsTest {
                 .map(SyncObservation.Key::asString)
                 .forEach(known::add);
         DeclaredLogEvent.all().stream().map(DeclaredLogEvent::id).forEach(known::add);
+        String tables = Repository.files("sync-jdbc/src/main", ".sql").stream()
+                .map(Repository::read)
+                .collect(Collectors.joining());
         Map<String, String> meters = meters();
         List<String> missing = new ArrayList<>();
         int[] seen = new int[1];
@@ -67,14 +70,15 @@ class OperatorDocumentsTest {
                 }
                 seen[0]++;
                 if (!(name.group(4) != null
-                        ? meters.values().stream().anyMatch(row -> row.contains("`" + name.group(4)))
+                        ? tables.contains("TABLE " + name.group(4) + " ")
+                                || meters.values().stream().anyMatch(row -> row.contains("`" + name.group(4)))
                         : exists(name, known, meters))) {
                     missing.add(document.getFileName() + ": " + code);
                 }
             }
         }
         assertThat(missing)
-                .as("documented names that match no meter, property, observation or log event")
+                .as("documented names that match no meter, table, property, observation or log event")
                 .isEmpty();
         assertThat(seen[0]).isGreaterThan(100);
     }
