@@ -104,6 +104,7 @@ class PostgresRecoveryTest {
             assertThat(get(backend.keepAlive(List.of(new Lease(TOPIC, "renewable", "id")))))
                     .isEmpty();
 
+            recovered.execute("UPDATE sync_grace SET granted_at = 0");
             recovered.execute("UPDATE sync_entry SET deadline = sync_now() - 1 WHERE lease IS NOT NULL");
             eventually().until(() -> recovered.number("SELECT count(*) FROM sync_entry WHERE lease IS NOT NULL") == 0);
         }

@@ -79,7 +79,7 @@ class PostgresRestoreTest {
         Version lost = write(node);
 
         boolean recreated = false;
-        for (String statement : dump.split("(?m)^(?=DROP |ALTER TABLE ONLY .* DROP |-- (Data for )?Name: )")) {
+        for (String statement : dump.split("(?m)^(?=DROP |ALTER TABLE ONLY .* DROP |-- (Data for )?Name: )", -1)) {
             if (statement.startsWith("-- Data")) {
                 server.restore(database, statement);
             } else {
