@@ -10,12 +10,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Tells all nodes about new heads. A notification inside a commit would hold a lock of the whole server until the commit is
- * on disk. This class therefore sends heads afterwards: at once after a quiet time, and then every 5 ms. A heartbeat repairs
+ * on disk. This class therefore sends heads afterwards: at once after a quiet time, and then every 5 ms while they accumulate. A heartbeat repairs
  * a lost notification. Thread-safe.
  *
  * <p>A line of a message is {@code topic epoch revision link}. It has no values, because every database user can listen.
@@ -24,12 +23,16 @@ final class Announcer {
 
     private static final Duration INTERVAL = Duration.ofMillis(5);
 
+    /** Follows a single head. Nodes that take turns, as with a lock, would otherwise wait for each interval. */
+    private static final Duration SHORT_INTERVAL = Duration.ofMillis(1);
+
     private final Workers workers;
     private final Feeds feeds;
     private final Scheduler scheduler;
 
-    // The monitor of this object guards both fields.
+    // The monitor of this object guards these fields.
     private Map<String, Version> pending = new HashMap<>();
+    private int announced;
     private boolean active;
 
     Announcer(Workers workers, Feeds feeds, Scheduler scheduler) {
@@ -82,24 +85,10 @@ final class Announcer {
         }
     }
 
-    /** Sends the pending heads. The future never fails. */
-    private CompletableFuture<?> flush() {
-        List<String> lines = new ArrayList<>();
-        synchronized (this) {
-            pending.forEach(
-                    (topic, head) -> lines.add(topic + " " + head.epoch() + " " + head.revision() + " " + head.link()));
-            pending = new HashMap<>();
-        }
-        return workers.submit("the notification", Workers.Effect.NONE, (dialect, connection) -> {
-                    dialect.send(connection, dialect.channel(), lines);
-                    return true;
-                })
-                .exceptionally(failure -> false);
-    }
-
     private void announceToOthers(String topic, Version head) {
         synchronized (this) {
             pending.merge(topic, head, (earlier, later) -> later.isNewerThan(earlier) ? later : earlier);
+            announced++;
             if (active) {
                 return;
             }
@@ -109,7 +98,22 @@ final class Announcer {
     }
 
     private void sendAndPause() {
-        var unused = flush().thenRun(() -> scheduler.schedule(this::resume, INTERVAL));
+        Map<String, Version> heads;
+        Duration pause;
+        synchronized (this) {
+            heads = pending;
+            pause = announced == 1 ? SHORT_INTERVAL : INTERVAL;
+            pending = new HashMap<>();
+            announced = 0;
+        }
+        List<String> lines = new ArrayList<>();
+        heads.forEach(
+                (topic, head) -> lines.add(topic + " " + head.epoch() + " " + head.revision() + " " + head.link()));
+        var unused = workers.submit("the notification", Workers.Effect.NONE, (dialect, connection) -> {
+                    dialect.send(connection, dialect.channel(), lines);
+                    return true;
+                })
+                .whenComplete((sent, failure) -> scheduler.schedule(this::resume, pause));
     }
 
     private void resume() {

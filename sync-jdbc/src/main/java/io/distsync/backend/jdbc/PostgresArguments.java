@@ -101,9 +101,7 @@ final class PostgresArguments {
 
     /** Binds the arguments of {@code sync_commit} from the request id to the selection. */
     PostgresArguments commit(Commit commit, List<LogRecord.Step> steps) throws SQLException {
-        bigint(commit.request().sender()).bigint(commit.request().sequence()).bigint(LogRecord.digest(commit));
-        bigint(commit.known().epoch()).bigint(commit.known().revision());
-        options(commit.options());
+        request(commit);
         checks(commit.checks());
         mutations(commit, steps);
         leases(commit.mutations());
@@ -112,7 +110,33 @@ final class PostgresArguments {
                 : selection(commit.selection());
     }
 
-    private void options(TopicOptions options) throws SQLException {
+    /** Returns whether the commit only checks the version of an entry and replaces its value. */
+    static boolean isUpdate(Commit commit) {
+        return commit.checks().size() == 1
+                && commit.mutations().size() == 1
+                && commit.selection() == Selection.none()
+                && commit.checks().get(0) instanceof Check.VersionIs check
+                && commit.mutations().get(0) instanceof Mutation.Put put
+                && check.key().equals(put.key())
+                && !check.version().isAbsent()
+                && !(put.lease() instanceof LeaseRule.Set);
+    }
+
+    /** Binds the arguments of {@code sync_commit_update} from the request id to the lease rule. */
+    PostgresArguments update(Commit commit) throws SQLException {
+        Version expected = ((Check.VersionIs) commit.checks().get(0)).version();
+        Mutation.Put put = (Mutation.Put) commit.mutations().get(0);
+        request(commit);
+        bigint(commit.known().link()).bytes(StoredText.encode(put.key()));
+        bigints(new long[] {expected.epoch(), expected.revision(), expected.link()});
+        bytes(put.payload().bytes()).bytes(StoredText.encodeHeaders(commit.headers()));
+        return text(put.lease() instanceof LeaseRule.Keep ? "k" : "n");
+    }
+
+    private void request(Commit commit) throws SQLException {
+        bigint(commit.request().sender()).bigint(commit.request().sequence()).bigint(LogRecord.digest(commit));
+        bigint(commit.known().epoch()).bigint(commit.known().revision());
+        TopicOptions options = commit.options();
         bigint(options.retention().changes()).bigint(options.retention().ageMillis());
         if (options.idleMillis() > Long.MAX_VALUE / 2) { // adding the time would overflow
             statement.setNull(++bound, Types.BIGINT);

@@ -6,11 +6,9 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
-import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,7 +22,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -68,6 +65,7 @@ final class PostgresDialect implements Dialect {
     private final String read;
     private final String expireAndRead;
     private final String commit;
+    private final String update;
     private final String history;
     private final String renew;
     private final String lock;
@@ -88,6 +86,7 @@ final class PostgresDialect implements Dialect {
         this.read = callOf("sync_read", 5);
         this.expireAndRead = callOf("sync_expire_and_read", 7);
         this.commit = callOf("sync_commit", 28);
+        this.update = callOf("sync_commit_update", 17);
         this.history = callOf("sync_history", 4);
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
@@ -126,42 +125,25 @@ final class PostgresDialect implements Dialect {
     public CommitResult commit(Connection connection, String topic, Commit request, Locking locking)
             throws SQLException {
         List<LogRecord.Step> steps = LogRecord.steps(request);
+        boolean fast = !locking.joined() && PostgresArguments.isUpdate(request);
         try {
             return call(
                     connection,
-                    commit,
+                    fast ? update : commit,
                     locking.joined(),
-                    arguments -> arguments.text(topic).commit(request, steps).locking(locking),
+                    fast
+                            ? arguments -> arguments.text(topic).update(request).millis(locking.timeout())
+                            : arguments ->
+                                    arguments.text(topic).commit(request, steps).locking(locking),
                     rows -> PostgresReplies.commit(rows, request, steps));
         } catch (PSQLException e) {
             ServerErrorMessage error = e.getServerErrorMessage();
-            String rejection = error == null ? null : rejection(error, request, steps);
+            String rejection = error == null ? null : PostgresReplies.rejection(error, request, steps);
             if (rejection != null) {
                 throw new RejectedException(rejection, e);
             }
             throw e;
         }
-    }
-
-    /** Returns the message for an error that {@code sync_commit} has raised itself, or else {@code null}. */
-    private static @Nullable String rejection(ServerErrorMessage error, Commit commit, List<LogRecord.Step> steps) {
-        String state = String.valueOf(error.getSQLState());
-        if (state.equals("DS004")) {
-            return "request " + commit.request() + " was already used in topic '" + commit.topic()
-                    + "' for another commit";
-        }
-        if (!Set.of("DS002", "DS003", "DS005").contains(state)) {
-            return null;
-        }
-        int index = Integer.parseInt(requireNonNull(error.getDetail()));
-        String entry = "entry '" + steps.get(index).key() + "' of topic '" + commit.topic() + "'";
-        return switch (state) {
-            case "DS002" -> entry + " holds no decimal integer";
-            case "DS003" ->
-                "adding " + ((Mutation.Add) commit.mutations().get(index)).delta() + " to " + entry
-                        + " would leave the range of ±" + Limits.MAX_INTEGER;
-            default -> "a transaction cannot write " + entry + ", because the entry has or would get a renewable lease";
-        };
     }
 
     @Override

@@ -1,15 +1,19 @@
 package io.distsync.backend.jdbc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Entry;
 import io.distsync.backend.History;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -20,8 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.ServerErrorMessage;
 
 /** Converts the rows that the functions return. The script describes their columns. */
 final class PostgresReplies {
@@ -95,6 +101,27 @@ final class PostgresReplies {
         return failed.isEmpty()
                 ? new CommitResult.Committed(head, outcomes, page)
                 : new CommitResult.Conflict(head, failed, page);
+    }
+
+    /** Returns the message for an error that {@code sync_commit} has raised itself, or else {@code null}. */
+    static @Nullable String rejection(ServerErrorMessage error, Commit commit, List<LogRecord.Step> steps) {
+        String state = String.valueOf(error.getSQLState());
+        if (state.equals("DS004")) {
+            return "request " + commit.request() + " was already used in topic '" + commit.topic()
+                    + "' for another commit";
+        }
+        if (!Set.of("DS002", "DS003", "DS005").contains(state)) {
+            return null;
+        }
+        int index = Integer.parseInt(requireNonNull(error.getDetail()));
+        String entry = "entry '" + steps.get(index).key() + "' of topic '" + commit.topic() + "'";
+        return switch (state) {
+            case "DS002" -> entry + " holds no decimal integer";
+            case "DS003" ->
+                "adding " + ((Mutation.Add) commit.mutations().get(index)).delta() + " to " + entry
+                        + " would leave the range of ±" + Limits.MAX_INTEGER;
+            default -> "a transaction cannot write " + entry + ", because the entry has or would get a renewable lease";
+        };
     }
 
     static History history(ResultSet rows, Version after) throws SQLException {

@@ -151,7 +151,7 @@ public final class JdbcFixture implements BackendFixture {
 
     @Override
     public void loseNextReply(SyncBackend client) {
-        proxy(client).loseRepliesTo(".sync_commit(", 1);
+        proxy(client).loseRepliesTo(".sync_commit", 1);
     }
 
     /** A sequence counts the attempts, because a rollback does not reset it. */

@@ -34,6 +34,7 @@ final class RandomCommits {
     private final boolean leases;
     private final TopicOptions options;
     private final Map<String, Version> seen = new HashMap<>();
+    private Version head = Version.ABSENT;
     private long sequence;
 
     RandomCommits(RandomValues random, String topic, long sender, boolean leases, boolean logPayloads) {
@@ -47,6 +48,18 @@ final class RandomCommits {
     }
 
     Commit commit() {
+        String updated = key();
+        if (seen.containsKey(updated) && random.below(2) == 0) { // the shape of the fast path
+            return new Commit(
+                    topic,
+                    new RequestId(sender, ++sequence),
+                    head,
+                    List.of(Check.versionIs(updated, seen.get(updated))),
+                    List.of(Mutation.put(updated, payload(), lease())),
+                    Selection.none(),
+                    options,
+                    List.of(random.map(1, () -> "h", () -> random.text(5))));
+        }
         List<Mutation> mutations = random.list(0, 5, this::mutation);
         List<Map<String, String>> headers = random.below(4) > 0
                 ? List.of()
@@ -87,6 +100,7 @@ final class RandomCommits {
 
     /** Remembers the versions in a result for later checks. */
     void learn(CommitResult result) {
+        head = result.head().isNewerThan(head) ? result.head() : head;
         if (result instanceof CommitResult.Committed committed) {
             LogRecord.changes(committed.outcomes(), true).forEach(change -> seen.put(change.key(), change.version()));
         }

@@ -180,7 +180,7 @@ class TopicStoreComparisonTest {
                         new Commit(
                                 topic,
                                 commit.request(),
-                                commit.known(),
+                                Version.ABSENT,
                                 checks,
                                 commit.mutations(),
                                 commit.selection(),

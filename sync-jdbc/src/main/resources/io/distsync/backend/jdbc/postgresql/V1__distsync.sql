@@ -718,6 +718,50 @@ BEGIN
     END IF;
 END $$;
 
+-- The fast path of sync_commit, for a version check and a put of the same key. If the head is still the one that the
+-- sender knows, the snapshot of a single statement is current, so that statement can check and write.
+CREATE FUNCTION sync_commit_update(
+    p_topic text, p_sender bigint, p_sequence bigint, p_digest bigint, p_known_epoch bigint, p_known_revision bigint,
+    p_retained_changes bigint, p_retained_millis bigint, p_idle_millis bigint, p_log_payloads boolean,
+    p_known_link bigint, p_key bytea, p_version bigint[], p_payload bytea, p_headers bytea, p_lease_rule text,
+    p_timeout integer)
+RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$
+DECLARE
+    v_setting text := set_config('lock_timeout', p_timeout::text, true);
+BEGIN
+    RETURN QUERY
+        WITH head AS (
+            UPDATE sync_topic SET revision = revision + 1, link = sync_random_link() + 1, used_at = sync_now()
+            WHERE topic = p_topic AND epoch = p_known_epoch AND revision = p_known_revision AND link = p_known_link
+                AND next_epoch = epoch AND incarnation = sync_incarnation()
+                AND revision % 128 <> 127 -- sync_commit trims the log
+                AND retained_changes = p_retained_changes AND retained_millis = p_retained_millis
+                AND idle_millis IS NOT DISTINCT FROM p_idle_millis AND log_payloads = p_log_payloads
+                AND current_setting('synchronous_commit') <> 'off'
+                AND EXISTS (
+                    SELECT FROM sync_entry
+                    WHERE topic = p_topic AND key = p_key AND lease IS NULL AND ARRAY[epoch, revision, link] = p_version)
+                AND NOT EXISTS (SELECT FROM sync_log WHERE sender = p_sender AND sequence = p_sequence)
+            RETURNING epoch, revision, link, used_at),
+        entry AS (
+            UPDATE sync_entry SET epoch = head.epoch, revision = head.revision, link = head.link, payload = p_payload
+            FROM head WHERE topic = p_topic AND key = p_key)
+        INSERT INTO sync_log
+            SELECT p_topic, revision, epoch, link, epoch, p_known_link, p_sender, p_sequence, p_digest, used_at,
+                CASE WHEN p_log_payloads THEN length(p_payload) ELSE 0 END, 'p', ARRAY[p_key], p_version, '{}', p_headers,
+                CASE WHEN p_log_payloads THEN ARRAY[p_payload] END
+            FROM head
+        RETURNING 'committed', NULL::integer, epoch, revision, link, NULL::bytea, NULL::bytea, NULL::bytea, previous_link,
+            replaced, sums;
+    IF NOT FOUND THEN
+        RETURN QUERY SELECT * FROM sync_commit(
+            p_topic, p_sender, p_sequence, p_digest, p_known_epoch, p_known_revision,
+            p_retained_changes, p_retained_millis, p_idle_millis, p_log_payloads, 'v', ARRAY[p_key], p_version,
+            'p', ARRAY[p_key], ARRAY[p_payload], '{0}', p_headers, length(p_payload), p_lease_rule, '{NULL}', '{0}',
+            NULL, NULL, NULL, 0, false, p_timeout);
+    END IF;
+END $$;
+
 -- Maintenance --------------------------------------------------------------------------------------------------------
 
 -- Renews leases without locking a head. Returns one letter for each lease: r(enewed), g(one) or b(usy). A lease is busy
@@ -922,7 +966,7 @@ DECLARE
 BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
-        'sync_heartbeat', 'sync_sweep', 'sync_initialize',
+        'sync_commit_update', 'sync_heartbeat', 'sync_sweep', 'sync_initialize',
         'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
