@@ -7,6 +7,8 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.NotAppliedException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
@@ -28,6 +30,8 @@ final class JoinedTransaction implements BackendTransaction {
 
     /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
     private final Map<String, Version> heads = new HashMap<>();
+
+    private long lastReplyNanos = System.nanoTime();
 
     JoinedTransaction(Connection connection, Dialect dialect, JdbcSettings settings, Announcer announcer) {
         this.connection = connection;
@@ -98,6 +102,7 @@ final class JoinedTransaction implements BackendTransaction {
 
     /** No failure leaves an effect, because only the application can commit the transaction. */
     private <R> R run(String action, Statements<R> statements) {
+        long pauseNanos = System.nanoTime() - lastReplyNanos;
         try {
             if (connection.getAutoCommit()) {
                 throw new IllegalStateException(
@@ -105,8 +110,27 @@ final class JoinedTransaction implements BackendTransaction {
             }
             return statements.run();
         } catch (SQLException e) {
-            throw Database.notApplied(action, dialect, e);
+            throw notApplied(action, e, pauseNanos);
+        } finally {
+            lastReplyNanos = System.nanoTime();
         }
+    }
+
+    /** The server's last message can be lost with the connection. A long pause then only suggests the idle timeout. */
+    private NotAppliedException notApplied(String action, SQLException error, long pauseNanos) {
+        String state = String.valueOf(error.getSQLState());
+        boolean certain = state.equals("25P03");
+        if (certain
+                || (state.startsWith("08") && pauseNanos >= locking.timeout().toNanos())) {
+            return new BackendUnavailableException(
+                    action + " failed: the session has ended, " + (certain ? "" : "probably ")
+                            + "because the transaction was idle for too long; the limit is"
+                            + " sync.jdbc.transaction-idle-timeout ("
+                            + locking.timeout().toMillis()
+                            + " ms), unless the session has its own idle_in_transaction_session_timeout",
+                    error);
+        }
+        return Database.notApplied(action, dialect, error);
     }
 
     private interface Statements<R> {

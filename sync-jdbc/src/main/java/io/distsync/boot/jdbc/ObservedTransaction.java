@@ -1,15 +1,20 @@
 package io.distsync.boot.jdbc;
 
+import io.distsync.error.NotAppliedException;
 import io.distsync.transaction.SyncTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -27,14 +32,19 @@ final class ObservedTransaction implements TransactionSynchronization {
 
     private final PlatformTransactionManager manager;
     private final DefaultTransactionStatus status;
+    private final Consumer<NotAppliedException> lossListener;
     private final Map<Participation.Factory, Participation> participations = new HashMap<>(1);
     private boolean suspended;
     private boolean ending;
     private boolean flushed;
 
-    ObservedTransaction(PlatformTransactionManager manager, DefaultTransactionStatus status) {
+    ObservedTransaction(
+            PlatformTransactionManager manager,
+            DefaultTransactionStatus status,
+            Consumer<NotAppliedException> lossListener) {
         this.manager = manager;
         this.status = status;
+        this.lossListener = lossListener;
     }
 
     static Optional<ObservedTransaction> find() {
@@ -94,6 +104,21 @@ final class ObservedTransaction implements TransactionSynchronization {
             return jdbc.getDataSource();
         }
         return JPA_PRESENT && manager instanceof JpaTransactionManager jpa ? jpa.getDataSource() : null;
+    }
+
+    /**
+     * Limits a statement to the remaining time of the transaction, as {@code JdbcTemplate} does. The verification belongs to the
+     * commit, which has no limit. Spring would not even roll back if it threw a {@code TransactionTimedOutException}.
+     */
+    void applyTimeout(Statement statement) throws SQLException {
+        if (!ending) {
+            DataSourceUtils.applyTransactionTimeout(statement, dataSource());
+        }
+    }
+
+    /** Reports that a joined call has lost the connection, so that the transaction cannot commit any more. */
+    void connectionLost(NotAppliedException failure) {
+        lossListener.accept(failure);
     }
 
     void requireNotSuspended() {

@@ -42,7 +42,7 @@ final class Participation {
     static Participation inDatabase(SyncService service, JdbcSyncBackend backend, ObservedTransaction owner) {
         BackendTransaction store;
         try {
-            store = backend.join(owner.connection());
+            store = backend.join(TimedConnection.of(owner));
         } catch (IllegalStateException e) {
             throw new IllegalTransactionStateException("cannot join the current transaction: " + e.getMessage(), e);
         }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.dao.QueryTimeoutException;
 
 /** Adds Spring's conventions to a transaction of the store: suspension, flushing and exception translation. */
 record SpringBackendTransaction(BackendTransaction store, ObservedTransaction owner) implements BackendTransaction {
@@ -57,11 +58,19 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
         try {
             return request.get();
         } catch (NotAppliedException e) {
+            if (e.getCause() instanceof SQLException cause && endsSession(cause)) {
+                owner.connectionLost(e);
+            }
             throw translate(e);
         }
     }
 
-    /** Reports a serialization failure, a lock timeout and a deadlock as Spring does for the application's own statements. */
+    private static boolean endsSession(SQLException error) {
+        String state = String.valueOf(error.getSQLState());
+        return state.equals("25P03") || state.startsWith("08");
+    }
+
+    /** Reports a serialization failure, a timeout and a deadlock as Spring does for the application's own statements. */
     private static RuntimeException translate(NotAppliedException failure) {
         if (!(failure.getCause() instanceof SQLException cause)) {
             return failure;
@@ -70,6 +79,7 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
         return switch (String.valueOf(cause.getSQLState())) {
             case "40001", "55P03" -> new CannotAcquireLockException(message, cause);
             case "40P01" -> new PessimisticLockingFailureException(message, cause);
+            case "57014" -> new QueryTimeoutException(message, cause);
             default -> failure;
         };
     }

@@ -1,7 +1,11 @@
 package io.distsync.boot.jdbc;
 
+import io.distsync.error.NotAppliedException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.TransactionExecution;
@@ -14,12 +18,23 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Registers an {@link ObservedTransaction} for each transaction of one manager. A synchronization alone would not suffice. It
  * cannot tell which manager owns the transaction, and if it is registered during the commit, it misses the earlier callbacks.
  */
-record TransactionObserver(AbstractPlatformTransactionManager manager) implements TransactionExecutionListener {
+final class TransactionObserver implements TransactionExecutionListener {
+
+    private final AbstractPlatformTransactionManager manager;
+
+    /** Spring has already removed the synchronizations of a transaction when it reports the rollback. */
+    private final Map<TransactionExecution, NotAppliedException> lostConnections =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    private TransactionObserver(AbstractPlatformTransactionManager manager) {
+        this.manager = manager;
+    }
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure == null && transaction instanceof DefaultTransactionStatus status && isOutermost(status)) {
-            TransactionSynchronizationManager.registerSynchronization(new ObservedTransaction(manager, status));
+            TransactionSynchronizationManager.registerSynchronization(
+                    new ObservedTransaction(manager, status, failure -> lostConnections.putIfAbsent(status, failure)));
         }
     }
 
@@ -28,6 +43,18 @@ record TransactionObserver(AbstractPlatformTransactionManager manager) implement
     public void beforeCommit(TransactionExecution transaction) {
         if (transaction instanceof DefaultTransactionStatus status && isOutermost(status)) {
             ObservedTransaction.find().ifPresent(ObservedTransaction::verify);
+        }
+    }
+
+    /** A rollback fails on a lost connection. Spring would throw that failure, which hides the reason for the loss. */
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+        if (rollbackFailure != null) {
+            NotAppliedException loss = lostConnections.remove(transaction);
+            if (loss != null) {
+                loss.addSuppressed(rollbackFailure);
+                throw loss;
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.ISOLATION_REPEATABLE_READ;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
@@ -24,6 +25,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -48,7 +51,9 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -61,8 +66,10 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @ServerTest
@@ -397,6 +404,61 @@ class SyncTransactionsTest {
 
         assertThat(failures).map(CompletableFuture::join).containsExactlyInAnyOrder(true, false);
         assertThat(stored()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "jpa"})
+    @DisplayName("T4: the timeout of the transaction ends the wait for a topic")
+    void timeoutEndsTheWaitForATopic(String manager) {
+        TransactionTemplate limited = template(manager);
+        limited.setTimeout(1);
+        in(manager, status -> transactions.current().get(stock)); // A cold start must not use up the second.
+
+        in("jdbc", holder -> {
+            increment();
+            assertThat(CompletableFuture.runAsync(() -> limited.executeWithoutResult(status -> increment())))
+                    .failsWithin(Duration.ofSeconds(10))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(QueryTimeoutException.class);
+        });
+
+        assertThat(stored()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "jpa"})
+    void deadlineRefusesFurtherCallsButNotTheCommit(String manager) {
+        Consumer<TransactionStatus> work = status -> {
+            increment();
+            ((ConnectionHolder) TransactionSynchronizationManager.getResource(context.getBean(DataSource.class)))
+                    .setTimeoutInMillis(-1);
+        };
+
+        assertThatThrownBy(() -> in(manager, work.andThen(status -> increment())))
+                .isInstanceOf(TransactionTimedOutException.class);
+        assertThat(stored()).isZero();
+
+        in(manager, work);
+        assertThat(stored()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdbc, true", "jdbc, false", "jpa, true", "jpa, false"})
+    void callerLearnsThatTheTransactionWasIdleForTooLong(String manager, boolean writesAgain) {
+        assertThatThrownBy(() -> in(manager, status -> {
+                    increment();
+                    Integer pid = jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+                    jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = 1");
+                    await().until(() -> jdbc.queryForList("SELECT 1 FROM pg_stat_activity WHERE pid = ?", pid)
+                            .isEmpty());
+                    if (writesAgain) {
+                        increment();
+                    }
+                }))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContainingAll("was idle", "sync.jdbc.transaction-idle-timeout");
+
+        assertThat(stored()).isZero();
     }
 
     @Test

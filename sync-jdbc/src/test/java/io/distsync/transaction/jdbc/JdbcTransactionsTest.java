@@ -10,6 +10,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.LeaseOptions;
 import io.distsync.MapReplica;
 import io.distsync.SyncService;
+import io.distsync.backend.BackendTransaction;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.error.NotAppliedException;
@@ -22,12 +23,14 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 @ServerTest
 class JdbcTransactionsTest extends JoinedCommitsContract {
@@ -156,6 +159,26 @@ class JdbcTransactionsTest extends JoinedCommitsContract {
         });
 
         assertThatThrownBy(older[0]::join).hasCauseInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void deadConnectionAfterALongPauseNamesTheIdleTimeout() throws SQLException {
+        try (JdbcSyncBackend strict = JdbcSyncBackend.builder(server.dataSource(database))
+                        .transactionIdleTimeout(Duration.ofMillis(100))
+                        .build();
+                Connection connection = server.dataSource(database).getConnection()) {
+            connection.setAutoCommit(false);
+            String sessions = "SELECT count(*) FROM pg_stat_activity WHERE pid = "
+                    + connection.unwrap(PGConnection.class).getBackendPID();
+            BackendTransaction transaction = strict.join(connection);
+            transaction.lock(List.of(stock.name()));
+            await().until(() -> "0".equals(server.query(database, sessions)));
+            connection.abort(Runnable::run); // The server's last message is never read.
+
+            assertThatThrownBy(() -> transaction.lock(List.of(stock.name())))
+                    .isInstanceOf(NotAppliedException.class)
+                    .hasMessageContainingAll("probably", "sync.jdbc.transaction-idle-timeout (100 ms)");
+        }
     }
 
     @Test
