@@ -302,6 +302,16 @@ class StoredEvictionsTest {
         assertThat(rows()).isEmpty();
     }
 
+    @Test
+    void abortedJpaTransactionCachesNothing() {
+        in("jpa", status -> {
+            cache.put("uncommitted", 1);
+            assertThatThrownBy(() -> jdbc.execute("SELECT 1 / 0")).isInstanceOf(DataAccessException.class);
+        });
+
+        assertThat(cache.get("uncommitted")).isNull();
+    }
+
     /** The copy refuses a row with seven messages. */
     @Test
     void failedInsertRollsBackWithAnException() {

@@ -137,6 +137,12 @@ class RuntimeHintsTest {
                         // ReadModelTransactions.Hints registers the getter of each transaction manager.
                         "SpringSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "SpringSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
+                        // AbortedTransactions.Hints registers the connection of the PostgreSQL driver.
+                        "AbortedTransactions java.lang.Class.getClassLoader",
+                        "AbortedTransactions java.lang.reflect.Method.invoke",
+                        "AbortedTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
+                        "AbortedTransactions org.springframework.util.ClassUtils.isPresent",
+                        "AbortedTransactions org.springframework.util.ClassUtils.resolveClassName",
                         // Annotated methods and their declarations in proxied interfaces.
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",

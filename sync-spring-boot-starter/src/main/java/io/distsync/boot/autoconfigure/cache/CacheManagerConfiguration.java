@@ -21,6 +21,7 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
 
 /** Configures near caches as the provider of an application with {@code @EnableCaching}. */
 @Configuration(proxyBeanMethods = false)
@@ -29,6 +30,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnMissingBean(
         value = CacheManager.class,
         name = {"cacheManager", "cacheResolver"})
+@ImportRuntimeHints(AbortedTransactions.Hints.class)
 class CacheManagerConfiguration {
 
     @Bean

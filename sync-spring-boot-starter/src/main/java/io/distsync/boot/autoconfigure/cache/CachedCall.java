@@ -29,10 +29,15 @@ final class CachedCall {
     /** Only the calling thread uses this field. */
     private @Nullable CompletableFuture<@Nullable Void> returned;
 
+    /** The enclosing calls whose puts the writes of this call supersede. */
+    private final List<LaterWrites> superseded;
+
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
     private boolean resultInDoubt;
+    private boolean puts;
+    private @Nullable LaterWrites laterWrites;
     private CacheTransactions transactions = CacheTransactions.NONE;
     private UnaryOperator<Object> elementCopier = UnaryOperator.identity();
 
@@ -40,6 +45,7 @@ final class CachedCall {
         this.preview = preview;
         this.outer = outer;
         this.asynchronous = asynchronous;
+        superseded = laterWritesOf(outer);
     }
 
     static boolean isAsynchronous(Method method) {
@@ -88,6 +94,44 @@ final class CachedCall {
 
     synchronized boolean isResultInDoubt() {
         return resultInDoubt;
+    }
+
+    synchronized void expectPut() {
+        puts = true;
+    }
+
+    /** Records that a transaction commits inside this call, and therefore inside the enclosing calls. */
+    void onCommit() {
+        synchronized (this) {
+            if (puts && laterWrites == null) {
+                laterWrites = new LaterWrites();
+            }
+        }
+        if (outer != null) {
+            outer.onCommit();
+        }
+    }
+
+    /** Returns {@code null} unless this call puts its result and a transaction has committed inside it. */
+    synchronized @Nullable LaterWrites laterWrites() {
+        return laterWrites;
+    }
+
+    /** Returns the records of a call and its enclosing calls that a write must enter if it begins now. */
+    static List<LaterWrites> laterWritesOf(@Nullable CachedCall innermost) {
+        List<LaterWrites> found = List.of();
+        for (CachedCall call = innermost; call != null; call = call.outer) {
+            LaterWrites later = call.laterWrites();
+            if (later != null) {
+                found = new ArrayList<>(found);
+                found.add(later);
+            }
+        }
+        return found;
+    }
+
+    List<LaterWrites> superseded() {
+        return superseded;
     }
 
     /**

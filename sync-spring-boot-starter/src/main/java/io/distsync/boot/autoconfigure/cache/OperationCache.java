@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -25,6 +26,9 @@ final class OperationCache extends SpringCache {
         super(shared.cache, shared.transactions, shared.trusted);
         this.call = call;
         origin = puts || call.isAsynchronous() ? transactions.join() : null;
+        if (puts) {
+            call.expectPut();
+        }
     }
 
     @Override
@@ -82,10 +86,20 @@ final class OperationCache extends SpringCache {
     @Override
     @Nullable
     CacheWrite screen(CacheWrite write) {
-        CacheWrite confirmed = call.isResultInDoubt() ? write.withoutValue() : write;
+        CacheWrite confirmed = call.isResultInDoubt() || isSuperseded(write) ? write.withoutValue() : write;
         return origin == null || confirmed == null || confirmed instanceof CacheWrite.Fill
                 ? confirmed
                 : origin.defer(confirmed);
+    }
+
+    private boolean isSuperseded(CacheWrite write) {
+        LaterWrites later = call.laterWrites();
+        return later != null && write instanceof CacheWrite.Put put && later.supersede(cache, put);
+    }
+
+    @Override
+    List<LaterWrites> superseded() {
+        return call.superseded();
     }
 
     @Override

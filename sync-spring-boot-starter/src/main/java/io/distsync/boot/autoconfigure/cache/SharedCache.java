@@ -4,6 +4,7 @@ import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.time.TimeSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.support.SimpleValueWrapper;
@@ -62,6 +63,11 @@ final class SharedCache extends SpringCache {
             }
             return wrap(lookup);
         });
+    }
+
+    @Override
+    List<LaterWrites> superseded() {
+        return CachedCall.laterWritesOf(SyncCacheInterceptor.currentCall());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
 import io.distsync.internal.cache.DeferrableCache;
 import io.distsync.internal.cache.DeferrableCache.Copy;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -156,7 +157,17 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     /** Applies a write regardless of any transaction. */
     abstract void apply(CacheWrite write);
 
+    /** Returns the records of the enclosing {@code @CachePut} calls whose results may be older than a write. */
+    abstract List<LaterWrites> superseded();
+
+    private void supersedeEnclosingPuts(CacheWrite write) {
+        if (!(write instanceof CacheWrite.Fill)) {
+            superseded().forEach(later -> later.add(cache, write));
+        }
+    }
+
     final void write(CacheWrite write) {
+        supersedeEnclosingPuts(write);
         CacheWrite detached = detach(write);
         CacheWrite remaining = detached == null ? null : screen(detached);
         if (remaining != null && !transactions.defer(remaining)) {
@@ -216,6 +227,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     /** Repeats the removal, because other callers load the old value again until the transaction commits. */
     private void writeNowAndOnCommit(CacheWrite removal) {
+        supersedeEnclosingPuts(removal);
         apply(removal);
         transactions.defer(removal);
     }

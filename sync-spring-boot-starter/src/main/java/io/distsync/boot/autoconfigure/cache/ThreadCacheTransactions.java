@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.SyncCache;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,16 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
     private @Nullable DeferredWrites current() {
         return (DeferredWrites) TransactionSynchronizationManager.getResource(this);
+    }
+
+    /** Returns the writes of the calling thread's transaction to all caches, also while it commits. */
+    static List<DeferredWrites> allWrites() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                ? TransactionSynchronizationManager.getSynchronizations().stream()
+                        .filter(Completion.class::isInstance)
+                        .map(each -> ((Completion) each).writes)
+                        .toList()
+                : List.of();
     }
 
     private static boolean isActive() {
