@@ -12,6 +12,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,9 @@ final class Database {
     /** Creating the schema takes longer than a call, and the node may wait for another node that is creating it. */
     private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
     private final DataSource dataSource;
     private final JdbcSettings settings;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
@@ -66,10 +70,10 @@ final class Database {
                 throw new ServiceClosedException("the backend is closed");
             }
             connection.setAutoCommit(true);
-            boolean first = dialect == null;
-            setTimeout(connection, first ? SETUP_TIMEOUT : timeout);
+            Dialect known = dialect;
+            setTimeout(connection, known == null ? SETUP_TIMEOUT : timeout);
             // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
-            Dialect opened = Dialect.open(connection, first ? settings : settings.withoutCreation());
+            Dialect opened = Dialect.open(connection, known == null ? settings : settings.boundTo(known.schema()));
             setTimeout(connection, timeout);
             dialect = opened;
             return new Session(connection, opened);
@@ -77,6 +81,7 @@ final class Database {
             release(connection);
             String message = "cannot connect to the database: " + reason(e);
             String state = String.valueOf(e.getSQLState());
+            warnIfLimited(e);
             // The classes of invalid credentials and of an unknown database.
             throw state.startsWith("28") || state.startsWith("3D")
                     ? new RejectedException(message, e)
@@ -86,6 +91,27 @@ final class Database {
             throw e instanceof SyncException
                     ? e
                     : new BackendUnavailableException("cannot connect to the database: " + e, e);
+        }
+    }
+
+    /** Returns whether a call has failed because of an error of this kind. */
+    boolean hasFailedWith(Throwable failure, Dialect.ErrorKind kind) {
+        Dialect known = dialect;
+        return known != null
+                && failure instanceof NotAppliedException
+                && failure.getCause() instanceof SQLException error
+                && known.classify(error) == kind;
+    }
+
+    private void warnIfLimited(SQLException error) {
+        Dialect known = dialect;
+        long now = System.nanoTime();
+        long next = nextWarning.get();
+        if (known != null
+                && known.classify(error) == Dialect.ErrorKind.CONNECTION_LIMIT
+                && now - next >= 0
+                && nextWarning.compareAndSet(next, now + WARNING_INTERVAL.toNanos())) {
+            JdbcLogEvent.CONNECTION_LIMIT.on(log).log("The database accepts no further connection: {}", reason(error));
         }
     }
 

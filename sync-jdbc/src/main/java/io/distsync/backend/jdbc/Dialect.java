@@ -77,6 +77,8 @@ interface Dialect {
         LOCKED,
         /** The server does not accept writes, but another connection may reach one that does. */
         READ_ONLY,
+        /** The server accepts no further connection. */
+        CONNECTION_LIMIT,
         TRANSIENT,
         PERMANENT
     }
@@ -142,6 +144,9 @@ interface Dialect {
 
     /** Waits for messages, and returns their lines. The list is empty after the timeout. */
     List<String> receive(Connection connection, Duration timeout) throws SQLException;
+
+    /** Returns the schema of the tables. */
+    String schema();
 
     /** Returns the channel on which the nodes of this store announce new heads. */
     String channel();

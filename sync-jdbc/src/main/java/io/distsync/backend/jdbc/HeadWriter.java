@@ -1,6 +1,5 @@
 package io.distsync.backend.jdbc;
 
-import io.distsync.error.NotAppliedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,7 +43,7 @@ final class HeadWriter {
                                 effect,
                                 deadline,
                                 (dialect, connection) -> call.run(dialect, connection, firstWait()))
-                        .exceptionallyCompose(failure -> isLocked(failure)
+                        .exceptionallyCompose(failure -> database.hasFailedWith(failure, Dialect.ErrorKind.LOCKED)
                                 ? lockedTopics.submit(
                                         action,
                                         effect,
@@ -59,13 +58,5 @@ final class HeadWriter {
 
     private Dialect.Locking secondWait() {
         return Dialect.Locking.waitingFor(SECOND_WAIT.dividedBy(Math.min(1 + lockedTopics.queued(), 100)));
-    }
-
-    private boolean isLocked(Throwable failure) {
-        Dialect dialect = database.dialect();
-        return dialect != null
-                && failure instanceof NotAppliedException
-                && failure.getCause() instanceof SQLException error
-                && dialect.classify(error) == Dialect.ErrorKind.LOCKED;
     }
 }

@@ -7,6 +7,10 @@ import org.slf4j.event.Level;
 enum JdbcLogEvent implements DocumentedLogEvent {
     CONNECTED("sync.jdbc.connected", Level.INFO, "the connection to the database is ready"),
     UNREACHABLE("sync.jdbc.unreachable", Level.WARN, "the heartbeat of the database failed; logged once per outage"),
+    CONNECTION_LIMIT(
+            "sync.jdbc.connection_limit",
+            Level.WARN,
+            "the node continues with the connections that it has; logged once a minute"),
     REPLACED(
             "sync.jdbc.replaced",
             Level.INFO,

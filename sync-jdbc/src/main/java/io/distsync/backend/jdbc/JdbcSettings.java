@@ -24,10 +24,11 @@ record JdbcSettings(
         return prefix.isEmpty() ? topic : prefix + SEPARATOR + topic;
     }
 
-    JdbcSettings withoutCreation() {
+    /** Returns the settings for a schema that must already exist. */
+    JdbcSettings boundTo(String existing) {
         return new JdbcSettings(
                 prefix,
-                schema,
+                existing,
                 false,
                 connections,
                 timeout,

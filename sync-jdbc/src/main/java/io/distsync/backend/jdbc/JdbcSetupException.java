@@ -15,9 +15,11 @@ public final class JdbcSetupException extends NotAppliedException {
         UNSUPPORTED_DATABASE,
         /** The tables do not exist, and the backend may not or cannot create them. */
         MISSING_SCHEMA,
+        /** No schema is set, and the tables exist only in a schema outside the search path. */
+        AMBIGUOUS_SCHEMA,
         /** The tables have a layout that this release cannot use. */
         UNKNOWN_LAYOUT,
-        /** The database user lacks a privilege on the schema or on a table. */
+        /** The database user lacks a privilege on the schema, a table or a function. */
         MISSING_PRIVILEGE
     }
 

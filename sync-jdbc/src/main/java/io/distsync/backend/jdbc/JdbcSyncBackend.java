@@ -23,7 +23,6 @@ import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,14 +53,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcSyncBackend extends AbstractSyncBackend {
 
-    private static final Dialect.Locking RENEWAL_WAIT = Dialect.Locking.waitingFor(Duration.ofSeconds(1));
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final JdbcSettings settings;
     private final Scheduler scheduler;
     private final Database database;
     private final Workers workers;
-    private final Workers renewals;
+    private final Renewer renewer;
     private final List<Workers> pools;
     private final HeadWriter writer;
     private final JoinableConnections joinable;
@@ -79,9 +77,10 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.database = new Database(dataSource, settings);
         Watchdog watchdog = new Watchdog(database, scheduler, settings.timeout());
         this.workers = new Workers("distsync-jdbc", settings.connections(), database, watchdog, settings.timeout());
-        this.renewals = new Workers("distsync-jdbc-renewals", 1, database, watchdog, settings.timeout());
+        Workers renewals = new Workers("distsync-jdbc-renewals", 1, database, watchdog, settings.timeout());
         Workers lockedTopics = new Workers("distsync-jdbc-locked", 1, database, watchdog, settings.timeout());
         this.pools = List.of(workers, renewals, lockedTopics);
+        this.renewer = new Renewer(database, settings, renewals, workers);
         this.writer = new HeadWriter(database, workers, lockedTopics);
         this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
@@ -222,26 +221,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
     @Override
     protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
-        if (leases.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        return renewals.submit("the renewal of leases", Workers.Effect.WRITE, (dialect, connection) -> {
-            List<Lease> stored = leases.stream()
-                    .map(lease -> new Lease(settings.stored(lease.topic()), lease.key(), lease.id()))
-                    .toList();
-            List<Dialect.Renewal> outcomes = dialect.renew(connection, stored, RENEWAL_WAIT);
-            List<Lease> gone = new ArrayList<>();
-            for (int i = 0; i < outcomes.size(); i++) {
-                Dialect.Renewal outcome = outcomes.get(i) == Dialect.Renewal.BUSY
-                        ? dialect.renew(connection, List.of(stored.get(i)), RENEWAL_WAIT)
-                                .get(0)
-                        : outcomes.get(i);
-                if (outcome == Dialect.Renewal.GONE) {
-                    gone.add(leases.get(i));
-                }
-            }
-            return gone;
-        });
+        return renewer.renew(leases);
     }
 
     @Override

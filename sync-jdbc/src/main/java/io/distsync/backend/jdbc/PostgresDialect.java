@@ -239,7 +239,7 @@ final class PostgresDialect implements Dialect {
         }
         messages.add(message.toString());
         try (PreparedStatement statement =
-                connection.prepareStatement("SELECT pg_notify(?, message) FROM unnest(?) message")) {
+                connection.prepareStatement("SELECT pg_notify(?, message) FROM unnest(?::text[]) message")) {
             new PostgresArguments(statement).text(channel).texts(messages);
             statement.execute();
         }
@@ -266,6 +266,11 @@ final class PostgresDialect implements Dialect {
                 : Stream.of(notifications)
                         .flatMap(message -> message.getParameter().lines())
                         .toList();
+    }
+
+    @Override
+    public String schema() {
+        return schema;
     }
 
     @Override
@@ -308,6 +313,9 @@ final class PostgresDialect implements Dialect {
         String state = String.valueOf(error.getSQLState());
         if (state.equals("55P03")) {
             return ErrorKind.LOCKED;
+        }
+        if (state.equals("53300")) {
+            return ErrorKind.CONNECTION_LIMIT;
         }
         if (state.equals("25006")) {
             return ErrorKind.READ_ONLY;

@@ -11,6 +11,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +38,24 @@ final class PostgresSchema {
             WHERE c.relname = 'sync_store' AND coalesce(n.nspname = ?::text, n.nspname = ANY (current_schemas(false)))
             ORDER BY array_position(current_schemas(false), n.nspname) LIMIT 1""";
 
+    /** Selects the schemas with a store that the user may use. */
+    private static final String USABLE_STORES = """
+            SELECT string_agg('"' || n.nspname || '"', ', ')
+            FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+            WHERE c.relname = 'sync_store' AND n.nspname <> ?::text AND has_schema_privilege(n.oid, 'USAGE')
+                AND has_table_privilege(c.oid, 'SELECT')""";
+
     private static final String MISSING_PRIVILEGES = """
-            SELECT string_agg(privilege || ' on ' || c.relname, ', ')
-            FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace,
-                unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) privilege
-            WHERE n.nspname = ?::text
-                AND c.relname IN (
+            SELECT string_agg(lacking, ', ') FROM pg_catalog.pg_namespace n, LATERAL (
+                SELECT privilege || ' on ' || relname
+                FROM pg_catalog.pg_class, unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) privilege
+                WHERE relnamespace = n.oid AND NOT has_table_privilege(oid, privilege) AND relname IN (
                     'sync_store', 'sync_grace', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence', 'sync_eviction')
-                AND NOT has_table_privilege(c.oid, privilege)""";
+                UNION ALL
+                SELECT 'EXECUTE on ' || proname FROM pg_catalog.pg_proc
+                WHERE pronamespace = n.oid AND proname LIKE 'sync!_%' ESCAPE '!' AND proname::text = ANY (ARRAY[FUNCTIONS])
+                    AND NOT has_function_privilege(oid, 'EXECUTE')) missing (lacking)
+            WHERE n.nspname = ?::text""".replace("FUNCTIONS", functionNames());
 
     /** A function keeps its search path when its schema is renamed or copied, and would then use other tables. */
     private static final String USES_OWN_TABLES = """
@@ -93,6 +105,13 @@ final class PostgresSchema {
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.MISSING_SCHEMA,
                     "the search path of the database user contains no schema that exists and that the user may use");
+        }
+        String others = settings.schema() == null ? queryText(connection, USABLE_STORES, schema) : null;
+        if (others != null) { // a second store would grant the same locks again
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.AMBIGUOUS_SCHEMA,
+                    "the search path of the database user has no distsync tables, but they exist in schema " + others
+                            + "; set the schema explicitly");
         }
         String missing = "schema " + quote(schema) + " has no distsync tables";
         if (!settings.createSchema()) {
@@ -184,6 +203,15 @@ final class PostgresSchema {
         try (ResultSet rows = statement.executeQuery()) {
             return rows.next() ? rows.getString(1) : null;
         }
+    }
+
+    /** Returns the names of the script's functions as SQL literals. The application may have others with the same prefix. */
+    private static String functionNames() {
+        return Pattern.compile("CREATE FUNCTION (\\w+)")
+                .matcher(script())
+                .results()
+                .map(function -> "'" + function.group(1) + "'")
+                .collect(Collectors.joining(", "));
     }
 
     static String script() {

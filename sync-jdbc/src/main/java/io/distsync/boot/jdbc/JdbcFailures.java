@@ -59,6 +59,8 @@ final class JdbcFailures {
                 cause,
                 switch (cause.problem()) {
                     case UNSUPPORTED_DATABASE -> USE_POSTGRESQL;
+                    case AMBIGUOUS_SCHEMA ->
+                        "Set sync.jdbc.schema to the existing schema to use its store, or to another schema to keep a separate one.";
                     case MISSING_SCHEMA ->
                         "Run the script in a migration. Alternatively, grant the database user CREATE on the schema and"
                                 + " set sync.jdbc.create-schema=true. If the tables are in another schema, set"

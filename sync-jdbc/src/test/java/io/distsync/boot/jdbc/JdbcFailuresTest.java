@@ -113,7 +113,7 @@ class JdbcFailuresTest {
     @Timeout(30)
     @ExtendWith(OutputCaptureExtension.class)
     void applicationStartsIfTheServerIsSilent(CapturedOutput output) throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             with(new DriverManagerDataSource(
                             "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/shop?sslmode=disable"))
                     .withPropertyValues("sync.jdbc.timeout=100ms", "sync.jdbc.conections=2", "sync.redis.replicas=1")

@@ -958,6 +958,13 @@ BEGIN
         SELECT id FROM sync_eviction WHERE id = ANY (p_ids) FOR UPDATE SKIP LOCKED));
 END $$;
 
+-- A block, because a driver may prepare all statements of the script before it runs the first.
+DO $$
+BEGIN
+    PERFORM sync_initialize();
+    INSERT INTO sync_grace VALUES (0);
+END $$;
+
 -- The functions that nodes call use this schema and fixed plans. Without these settings, PostgreSQL would keep plans
 -- that it made while the tables were almost empty. The settings end when the function returns.
 DO $$
@@ -977,6 +984,3 @@ BEGIN
         EXECUTE format('ALTER FUNCTION %I.%I SET lock_timeout = 500', current_schema(), v_name);
     END LOOP;
 END $$;
-
-SELECT sync_initialize();
-INSERT INTO sync_grace VALUES (0);
