@@ -60,7 +60,9 @@ final class RandomCommits {
                     options,
                     List.of(random.map(1, () -> "h", () -> random.text(5))));
         }
-        List<Mutation> mutations = random.list(0, 5, this::mutation);
+        List<Mutation> mutations = random.below(5) == 0
+                ? random.list(2, 5, () -> Mutation.put(updated, payload(), lease()))
+                : random.list(0, 5, this::mutation);
         List<Map<String, String>> headers = random.below(4) > 0
                 ? List.of()
                 : mutations.stream()

@@ -548,6 +548,7 @@ DECLARE
     v_rule     text;
     v_key      bytea;
     v_exists   boolean;
+    v_skipped  boolean := false;
     head       sync_topic;
     entry      sync_entry;
     reply      sync_reply;
@@ -646,9 +647,12 @@ BEGIN
                 v_key := v_key || decode('003' || array_to_string(
                     string_to_array(lpad((v_revision + 1)::text, 19, '0'), NULL), '003'), 'hex');
             END IF;
-            SELECT topic, key, epoch, revision, link, deadline, ttl, renewable, lease, CASE WHEN v_kind = 'a' THEN payload END
-                INTO entry FROM sync_entry WHERE topic = p_topic AND key = v_key;
-            v_exists := FOUND;
+            IF NOT v_skipped THEN
+                SELECT topic, key, epoch, revision, link, deadline, ttl, renewable, lease,
+                        CASE WHEN v_kind = 'a' THEN payload END
+                    INTO entry FROM sync_entry WHERE topic = p_topic AND key = v_key;
+                v_exists := FOUND;
+            END IF;
             v_replaced := v_replaced || ARRAY[coalesce(entry.epoch, 0), coalesce(entry.revision, 0), coalesce(entry.link, 0)];
             CONTINUE WHEN v_kind = 'd' AND NOT v_exists;
             IF p_joined AND (v_rule = 'r' OR entry.renewable) THEN -- the row lock would stop the renewals
@@ -656,7 +660,15 @@ BEGIN
             END IF;
             v_revision := v_revision + 1;
             v_link := v_link + 1;
-            IF v_kind = 'd' THEN
+            -- A batch of updates puts one key many times, and only the last value needs to reach the table.
+            v_skipped := v_kind = 'p' AND v_rule IN ('k', 'n') AND substr(p_kinds, i + 1, 1) = 'p'
+                AND p_keys[i + 1] = v_key AND substr(p_lease_rules, i + 1, 1) = v_rule;
+            IF v_skipped THEN
+                entry.epoch := head.next_epoch;
+                entry.revision := v_revision;
+                entry.link := v_link;
+                CONTINUE;
+            ELSIF v_kind = 'd' THEN
                 DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key;
                 CONTINUE;
             ELSIF v_kind = 'a' THEN
