@@ -19,7 +19,7 @@ spring:
     redis:
       repositories:
         enabled: false
-  # These two settings apply only in JDBC mode. The other modes have no data source.
+  # These two settings apply only in PostgreSQL mode. The other modes have no data source.
   datasource:
     hikari:
       connection-timeout: 5000

@@ -8,7 +8,7 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Turns off Spring Boot's data source outside JDBC mode, where the sample has no database. An application that always has a
+ * Turns off Spring Boot's data source outside PostgreSQL mode, where the sample has no database. An application that always has a
  * database does not need this class.
  */
 final class DataSourceFilter implements AutoConfigurationImportFilter, EnvironmentAware {

@@ -5,7 +5,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 
 /**
- * Runs the sample in JDBC mode on an embedded PostgreSQL, for {@code spring-boot:test-run}. The server listens on loopback. It
+ * Runs the sample in PostgreSQL mode on an embedded PostgreSQL, for {@code spring-boot:test-run}. The server listens on loopback. It
  * ends with this JVM, and its data is then deleted.
  */
 public final class PostgresSampleApplication {

@@ -7,7 +7,7 @@ import java.util.Collection;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Describes why JDBC mode cannot use the database of the application, and how to correct that. */
+/** Describes why PostgreSQL mode cannot use the database of the application, and how to correct that. */
 final class JdbcFailures {
 
     private static final String SELECT_DATABASE = "Set sync.jdbc.url, sync.jdbc.username and sync.jdbc.password, or"

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
-/** Configures JDBC mode with the database of the application. */
+/** Configures PostgreSQL mode with the database of the application. */
 @EnableConfigurationProperties(JdbcSyncProperties.class)
 @Import(DatabaseInitializationDependencyConfigurer.class)
 class JdbcModeConfiguration {

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Provides JDBC mode. */
+/** Provides PostgreSQL mode. */
 final class JdbcModeProvider implements SyncModeProvider {
 
     @Override

@@ -14,7 +14,7 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties for JDBC mode.
+ * Configuration properties for PostgreSQL mode.
  *
  * @param url JDBC URL of the primary server. By default, the connections use the settings of the application's data
  *     source.
@@ -75,7 +75,7 @@ record JdbcSyncProperties(
         set("sync.lease.sweep", common.lease().sweep(), builder::sweep);
         if (common.maxPayloadSize().compareTo(DataSize.ofMegabytes(64)) > 0) {
             throw new InvalidSyncPropertyException(
-                    "sync.max-payload-size", common.maxPayloadSize(), "must be at most 64MB in JDBC mode");
+                    "sync.max-payload-size", common.maxPayloadSize(), "must be at most 64MB in PostgreSQL mode");
         }
         return builder.maxPayloadBytes((int) common.maxPayloadSize().toBytes());
     }

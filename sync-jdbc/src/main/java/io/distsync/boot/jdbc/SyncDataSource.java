@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Qualifies the {@code DataSource} bean that leads to the database of JDBC mode. It takes precedence over the primary data
+ * Qualifies the {@code DataSource} bean that leads to the database of PostgreSQL mode. It takes precedence over the primary data
  * source, but not over {@code sync.jdbc.url}.
  *
  * <p>The backend copies the settings of a HikariCP pool and opens its own connections. From any other pool, it borrows up

@@ -5,7 +5,7 @@ import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Runs a node of the operations suite in JDBC mode. */
+/** Runs a node of the operations suite in PostgreSQL mode. */
 final class JdbcNodeStore implements NodeStore {
 
     @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Nodes in JDBC mode with their servers. The names are those of the manual's examples. The user is no superuser. */
+/** Nodes in PostgreSQL mode with their servers. The names are those of the manual's examples. The user is no superuser. */
 final class PostgresDeployment extends Deployment {
 
     static final List<String> NODES = List.of("a", "b");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The operations suite of JDBC mode. A new {@link Procedure} needs a row in {@link #TABLE}. */
+/** The operations suite of PostgreSQL mode. A new {@link Procedure} needs a row in {@link #TABLE}. */
 @FullBuildTest
 class PostgresProceduresTest {
 

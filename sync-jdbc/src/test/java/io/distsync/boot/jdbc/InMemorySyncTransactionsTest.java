@@ -18,7 +18,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs an application in JDBC mode on H2, which only the store of a test allows. */
+/** Runs an application in PostgreSQL mode on H2, which only the store of a test allows. */
 @SpringBootTest(classes = InMemorySyncTransactionsTest.Application.class, properties = "sync.mode=jdbc")
 @AutoConfigureSync
 @ImportAutoConfiguration({DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class})

@@ -101,7 +101,7 @@ class JdbcFailuresTest {
                 "sync.jdbc.transaction-idle-timeout=2h | must be from 0.1s to 1h, but is '2h'",
                 "sync.jdbc.schema=a\tb | sync.jdbc.schema must have 1 to 63 bytes and no control characters, but is 'a?b'",
                 "sync.lease.sweep=1ms | sync.lease.sweep must be from 0.01s to 1h",
-                "sync.max-payload-size=65MB | must be at most 64MB in JDBC mode",
+                "sync.max-payload-size=65MB | must be at most 64MB in PostgreSQL mode",
                 "sync.jdbc.password=secret | neither sync.jdbc.username nor sync.jdbc.url",
                 "sync.jdbc.url=postgres://user:secret@127.0.0.1/shop | no driver accepts the JDBC URL"
             })

@@ -21,7 +21,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Tests {@code spring.config.import=sync:} in JDBC mode. */
+/** Tests {@code spring.config.import=sync:} in PostgreSQL mode. */
 @FullBuildTest
 class JdbcImportTest {
 

@@ -18,7 +18,7 @@ final class TestDatabase {
     final PostgresServer server = PostgresServer.shared();
     final String name = server.createDatabase();
 
-    /** Returns a runner in JDBC mode that has no data source. */
+    /** Returns a runner in PostgreSQL mode that has no data source. */
     static ApplicationContextRunner withoutDataSource() {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))

@@ -1,4 +1,4 @@
-/** Demonstrates joined commits in JDBC mode: the row, the event and the stock of an order change together. */
+/** Demonstrates joined commits in PostgreSQL mode: the row, the event and the stock of an order change together. */
 @NullMarked
 package io.distsync.sample.checkout;
 

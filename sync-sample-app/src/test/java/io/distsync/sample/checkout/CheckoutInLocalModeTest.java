@@ -11,7 +11,7 @@ class CheckoutInLocalModeTest extends AbstractPanelTest {
 
     @Test
     void nodeHasNoDatabaseAndShowsAHint(ApplicationContext context) {
-        browser.await(driver -> browser.text("checkout-hint").startsWith("In JDBC mode"));
+        browser.await(driver -> browser.text("checkout-hint").startsWith("In PostgreSQL mode"));
 
         assertThat(browser.all("#checkout button")).isEmpty();
         assertThat(api.post("/api/checkout/deliveries").text()).contains("needs sync.mode=jdbc");

@@ -21,7 +21,7 @@ import org.springframework.util.unit.DataSize;
  *     detected within three intervals. From 10ms to 1m. Not used in local mode.
  * @param retention Default number of changes that the log of a topic keeps, so that disconnected subscribers can catch
  *     up. At least 256.
- * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB, at most 64MB in JDBC mode, and
+ * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB, at most 64MB in PostgreSQL mode, and
  *     at most 8MB in Raft mode.
  * @param maxConflicts Maximum number of conflicts with other writers before an operation fails. At least 1.
  * @param shutdownGrace Maximum time to wait at shutdown for operations in flight and running listeners. From 0s to 1h.
