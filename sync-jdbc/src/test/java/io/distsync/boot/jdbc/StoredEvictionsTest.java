@@ -61,7 +61,10 @@ class StoredEvictionsTest {
     private static PostgresServer server;
     private static String database;
     private static FaultProxy store;
+
+    @SuppressWarnings("NullAway.Init") // JUnit starts the context before it creates an instance.
     private static AnnotationConfigApplicationContext context;
+
     private static EvictingApplication.Reader reader;
 
     private final Prices prices = context.getBean(Prices.class);
@@ -163,7 +166,8 @@ class StoredEvictionsTest {
     @Test
     @DisplayName("N22: another node sends the evictions that the writer could not send after its commit")
     void sweepSendsTheEvictionsOfADisconnectedNode() {
-        assertThat(List.of("tea", "rice", "salt")).allMatch(id -> reader.price(id) == 0);
+        assertThat(List.of("tea", "rice", "salt"))
+                .allMatch(id -> Integer.valueOf(0).equals(reader.price(id)));
         jdbc.update("INSERT INTO price VALUES ('salt', 9)");
         SyncCaches caches = context.getBean(SyncCaches.class);
         store.refuse(true);

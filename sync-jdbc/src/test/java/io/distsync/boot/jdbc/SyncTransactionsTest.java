@@ -1,5 +1,6 @@
 package io.distsync.boot.jdbc;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -75,6 +76,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ServerTest
 class SyncTransactionsTest {
 
+    @SuppressWarnings("NullAway.Init") // JUnit starts the context before it creates an instance.
     private static AnnotationConfigApplicationContext context;
 
     private final String id = UUID.randomUUID().toString();
@@ -430,7 +432,8 @@ class SyncTransactionsTest {
     void deadlineRefusesFurtherCallsButNotTheCommit(String manager) {
         Consumer<TransactionStatus> work = status -> {
             increment();
-            ((ConnectionHolder) TransactionSynchronizationManager.getResource(context.getBean(DataSource.class)))
+            ((ConnectionHolder) requireNonNull(
+                            TransactionSynchronizationManager.getResource(context.getBean(DataSource.class))))
                     .setTimeoutInMillis(-1);
         };
 

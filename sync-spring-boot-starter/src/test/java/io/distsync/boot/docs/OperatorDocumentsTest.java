@@ -56,7 +56,7 @@ class OperatorDocumentsTest {
                 .map(SyncObservation.Key::asString)
                 .forEach(known::add);
         DeclaredLogEvent.all().stream().map(DeclaredLogEvent::id).forEach(known::add);
-        String tables = Repository.files("sync-jdbc/src/main", ".sql").stream()
+        String schema = Repository.files("sync-jdbc/src/main", ".sql").stream()
                 .map(Repository::read)
                 .collect(Collectors.joining());
         Map<String, String> meters = meters();
@@ -70,7 +70,9 @@ class OperatorDocumentsTest {
                 }
                 seen[0]++;
                 if (!(name.group(4) != null
-                        ? tables.contains("TABLE " + name.group(4) + " ")
+                        ? Pattern.compile("(TABLE|FUNCTION) " + name.group(4) + "\\b")
+                                        .matcher(schema)
+                                        .find()
                                 || meters.values().stream().anyMatch(row -> row.contains("`" + name.group(4)))
                         : exists(name, known, meters))) {
                     missing.add(document.getFileName() + ": " + code);
@@ -78,7 +80,7 @@ class OperatorDocumentsTest {
             }
         }
         assertThat(missing)
-                .as("documented names that match no meter, table, property, observation or log event")
+                .as("documented names that match no meter, table, function, property, observation or log event")
                 .isEmpty();
         assertThat(seen[0]).isGreaterThan(100);
     }
