@@ -8,6 +8,7 @@ import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.OwnershipRule.Ownership;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ final class LocalShard implements Shard {
     /**
      * The parts that the shards of one member share.
      *
+     * @param isLeaving is true as soon as the group is closed, even before its mailbox has stopped the shards
      * @param onFailed receives a shard whose listener threw in {@code started} or {@code run}
      * @param onFinished receives a stopped shard once, after all its work has ended
      */
@@ -37,6 +39,7 @@ final class LocalShard implements Shard {
             int count,
             Fences fences,
             ShardListener listener,
+            BooleanSupplier isLeaving,
             Consumer<LocalShard> onFailed,
             Consumer<LocalShard> onFinished) {}
 
@@ -136,7 +139,7 @@ final class LocalShard implements Shard {
     private void prepareAndRun() throws Exception {
         host.listener().started(this);
         prepared = true;
-        if (isActive()) {
+        if (isActive() && !host.isLeaving().getAsBoolean()) {
             host.listener().run(this);
         }
     }

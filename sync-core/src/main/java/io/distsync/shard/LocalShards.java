@@ -51,6 +51,8 @@ final class LocalShards {
 
     private record Failure(int retry, long atNanos) {}
 
+    private volatile boolean leaving;
+
     LocalShards(RecipeRuntime runtime, GroupView view, GroupSettings settings, Runnable onChange) {
         this.mailbox = view.mailbox();
         this.timers = new Timers(mailbox, runtime.scheduler());
@@ -62,8 +64,14 @@ final class LocalShards {
                 settings.member().count(),
                 settings.fences(),
                 settings.listener(),
+                () -> leaving,
                 shard -> mailbox.post(() -> fail(shard)),
                 shard -> mailbox.post(() -> remove(shard)));
+    }
+
+    /** Keeps a shard that is starting from running. Any thread may call this method. */
+    void markLeaving() {
+        leaving = true;
     }
 
     @Nullable

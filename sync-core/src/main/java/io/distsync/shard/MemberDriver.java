@@ -100,6 +100,7 @@ final class MemberDriver {
 
     /** Stops the shards, removes the member and terminates. */
     void leave() {
+        shards.markLeaving();
         mailbox.post(() -> {
             if (phase == Phase.RUNNING) {
                 phase = Phase.STOPPING_SHARDS;

@@ -161,11 +161,11 @@ public final class SyncShards implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
+        forEachGroup(DefaultShardGroup::leave);
         if (LocalShard.isInShardWork()) {
             runtime.callbacks().execute(this::close);
             return;
         }
-        forEachGroup(DefaultShardGroup::leave);
         views.forEach(ShardView::close);
         forEachGroup(DefaultShardGroup::abandon);
         runtime.close();
