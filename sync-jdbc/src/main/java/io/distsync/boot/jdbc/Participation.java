@@ -23,7 +23,7 @@ final class Participation {
 
     private final TransactionParticipant participant;
 
-    /** The store of a test. Unlike the database, it needs to be told about each rollback. */
+    /** The in-memory store of a test, to which this class must report each rollback. */
     private final @Nullable LocalTransaction memory;
 
     private final Map<Object, Runnable> rollbacks = new HashMap<>();
