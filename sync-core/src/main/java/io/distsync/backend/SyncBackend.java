@@ -1,9 +1,11 @@
 package io.distsync.backend;
 
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,15 @@ public interface SyncBackend extends AutoCloseable {
      */
     default Optional<CacheStore> openCacheStore() {
         return Optional.empty();
+    }
+
+    /**
+     * Reads the wall clock of the store. Jobs compare the clock of their node with it. The result is empty if the store has
+     * no clock apart from that of this process. By default, this method asks the backend that {@link #unwrap} returns.
+     */
+    default CompletionStage<Optional<Instant>> readClock() {
+        SyncBackend store = unwrap();
+        return store == this ? CompletableFuture.completedFuture(Optional.empty()) : store.readClock();
     }
 
     /**
