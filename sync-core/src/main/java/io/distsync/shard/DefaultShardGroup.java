@@ -67,6 +67,13 @@ final class DefaultShardGroup implements ShardGroup {
     }
 
     @Override
+    public <E extends Throwable> boolean runIfActive(Shard shard, Task<E> task) throws E {
+        Objects.requireNonNull(task, "task");
+        LocalShard local = driver.shards().get(shard.index());
+        return local != null && local.equals(shard) && local.runIfActive(task);
+    }
+
+    @Override
     public <E extends Throwable> void forEachOwned(Task<E> task) throws E {
         Objects.requireNonNull(task, "task");
         Iterator<LocalShard> shards = driver.shards().active().iterator();

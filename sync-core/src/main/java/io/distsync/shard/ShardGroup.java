@@ -1,6 +1,7 @@
 package io.distsync.shard;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The membership of this process in a group. Thread-safe; only {@link #close()} waits for the store. */
 public interface ShardGroup extends ShardView {
@@ -24,6 +25,22 @@ public interface ShardGroup extends ShardView {
      * @return whether the task ran
      */
     <E extends Throwable> boolean runIfOwned(String key, Task<E> task) throws E;
+
+    /**
+     * Runs the task as {@link #runIfOwned(String, Task)} does, for a shard that {@link #owned()} has returned.
+     *
+     * @return whether the task ran. It does not if that ownership has ended, even if this member owns the shard again
+     */
+    default <E extends Throwable> boolean runIfActive(Shard shard, Task<E> task) throws E {
+        AtomicBoolean ran = new AtomicBoolean();
+        forEachOwned(owned -> {
+            if (owned.equals(shard)) {
+                ran.set(true);
+                task.run(owned);
+            }
+        });
+        return ran.get();
+    }
 
     /**
      * Runs the task for each active shard in turn, as {@link #runIfOwned} does. A failure does not skip the remaining

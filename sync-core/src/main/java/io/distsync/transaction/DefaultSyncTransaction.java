@@ -11,9 +11,11 @@ import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
 import io.distsync.event.RecordedEvent;
+import io.distsync.internal.recipe.FinishableRun;
 import io.distsync.internal.recipe.Joinable;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
+import io.distsync.job.JobRun;
 import io.distsync.lease.FencingToken;
 import io.distsync.transaction.JoinedCalls.Access;
 import java.util.Collection;
@@ -95,6 +97,16 @@ final class DefaultSyncTransaction implements SyncTransaction {
     @Override
     public void fence(Topic<?> topic, String name, FencingToken token) {
         calls.fence(open(topic).topic().name(), name, token.version());
+    }
+
+    @Override
+    public void finish(JobRun run) {
+        calls.requireActive();
+        if (!(run instanceof FinishableRun finishable) || !calls.belongsToServiceOf(finishable.map())) {
+            throw new IllegalArgumentException(run + " does not come from the jobs of this transaction's SyncService");
+        }
+        FinishableRun.Finish finish = finishable.prepareFinish();
+        calls.fence(finishable.map().topic().name(), finish.fence(), finish.value());
     }
 
     @Override

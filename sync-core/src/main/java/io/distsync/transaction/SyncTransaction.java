@@ -11,6 +11,7 @@ import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
 import io.distsync.event.RecordedEvent;
+import io.distsync.job.JobRun;
 import io.distsync.lease.FencingToken;
 import java.util.Collection;
 import java.util.List;
@@ -137,6 +138,17 @@ public interface SyncTransaction {
      * {@link io.distsync.CommitBuilder#fence} check the same fence. The topic itself stays unlocked.
      */
     void fence(Topic<?> topic, String name, FencingToken token);
+
+    /**
+     * Finishes the run of a job together with this transaction. If the transaction commits, the run has succeeded and is never
+     * repeated, whatever happens to the node. If it rolls back, the attempt has failed. Call this method last, on the task's
+     * thread or before the task returns. It locks no topic, so it works at every isolation level.
+     *
+     * @throws io.distsync.error.NotAppliedException if the attempt is no longer valid, or another node has ended it. The caller
+     *     must roll back
+     * @throws IllegalArgumentException if the run does not come from the jobs of this transaction's service
+     */
+    void finish(JobRun run);
 
     /**
      * Locks the topics until the transaction ends. All transactions lock in the same order, so those that start with this call

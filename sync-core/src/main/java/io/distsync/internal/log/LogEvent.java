@@ -169,6 +169,29 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.cache.unshared",
             Level.WARN,
             "a value is too large or cannot be encoded, so it stays in the memory of one node; logged once per cache"),
+    JOBS_TASK_FAILED("sync.jobs.task_failed", Level.ERROR, "the task of a job threw"),
+    JOBS_ATTEMPT_ENDED(
+            "sync.jobs.attempt_ended",
+            Level.WARN,
+            "an attempt failed, timed out, was lost or was interrupted; the message says whether another one follows"),
+    JOBS_OUTCOME_DISCARDED(
+            "sync.jobs.outcome_discarded",
+            Level.WARN,
+            "a task returned after another node had ended its attempt, so the run may be repeated"),
+    JOBS_MISSED(
+            "sync.jobs.missed",
+            Level.WARN,
+            "due times that are more than a minute old exceed the catch-up of their job"),
+    JOBS_CLOCK_SKEWED(
+            "sync.jobs.clock_skewed",
+            Level.ERROR,
+            "the clock of this node differs too much from that of the store, so the node starts no jobs"),
+    JOBS_SCHEDULE_FAILED(
+            "sync.jobs.schedule_failed",
+            Level.ERROR,
+            "the function of a schedule threw, so this node does not run the job"),
+    JOBS_WRITE_FAILED(
+            "sync.jobs.write_failed", Level.WARN, "a job could not be registered or claimed; the node retries"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
     SHARDS_LEASE_LOST(
             "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),

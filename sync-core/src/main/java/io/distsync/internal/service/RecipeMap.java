@@ -13,9 +13,12 @@ import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +73,11 @@ public interface RecipeMap<V> extends SyncMap<V> {
     /** Returns the service's clock. */
     default TimeSource time() {
         return context().time();
+    }
+
+    /** Reads the wall clock of the store; see {@link SyncBackend#readClock}. */
+    default CompletionStage<Optional<Instant>> readStoreClock() {
+        return context().backend().readClock();
     }
 
     /** Commits as {@link #commit} does, but starts no trace. */

@@ -1,0 +1,304 @@
+package io.distsync.job;
+
+import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.FinishableRun;
+import io.distsync.internal.service.RecipeMap;
+import io.distsync.job.JobRule.Facts;
+import io.distsync.job.JobRule.Transition;
+import io.distsync.job.SlotWriter.Context;
+import io.distsync.job.SlotWriter.Ending;
+import io.distsync.job.StoredJobEntry.Run;
+import io.distsync.lease.FencingToken;
+import io.distsync.shard.Shard;
+import io.distsync.time.Scheduler;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt on this node: it claims a slot, calls the task on a callback thread, and records the outcome. */
+final class JobAttempt implements JobRun, FinishableRun {
+
+    /*
+     * Threads. The driver's mailbox claims, stops and records. The monitor guards the fields that the task's thread shares with it,
+     * so that an interrupt never reaches that thread after the task has returned.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(JobAttempt.class);
+
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final ThreadLocal<JobAttempt> CURRENT = new ThreadLocal<>();
+
+    private final Context context;
+    private final LocalJob job;
+    private final Slot slot;
+    private final Optional<Shard> shard;
+    private final Facts before;
+    private final Transition claim;
+    private final Run run;
+    private final SlotWriter writer;
+    private final LeasedEntry<StoredJobEntry> lease;
+    private final CompletableFuture<Void> returned = new CompletableFuture<>();
+    private final CompletableFuture<Void> recorded = new CompletableFuture<>();
+    private volatile Version token = Version.ABSENT;
+    private Scheduler.Cancellable limitTimer = () -> {};
+    private boolean recording;
+
+    private volatile @Nullable Ending stop;
+    private volatile boolean draining;
+    private volatile boolean joined;
+    private volatile @Nullable String skipReason;
+    private volatile long deadlineNanos;
+    private volatile boolean working;
+    private @Nullable Thread thread;
+
+    JobAttempt(Context context, LocalJob job, Slot slot, Facts before, Transition claim) {
+        this.context = context;
+        this.job = job;
+        this.slot = slot;
+        this.shard = job.shard(slot);
+        this.before = before;
+        this.claim = claim;
+        this.run = Objects.requireNonNull(claim.state().run());
+        this.writer = new SlotWriter(context, job.rule(), slot);
+        this.lease = context.entries()
+                .entry(slot.key(Slot.LEASE), options().lease(), reason -> stop(JobOutcome.LOST, "the lease is lost"));
+    }
+
+    /** Returns whether the current thread runs a task of these jobs. */
+    static boolean isInTask(Context context) {
+        JobAttempt current = CURRENT.get();
+        return current != null && current.context.equals(context);
+    }
+
+    /** Returns a future that completes when the task has returned and its outcome is recorded, or the claim has failed. */
+    CompletableFuture<Void> start(StoredJob stored) {
+        return writer.start(stored, claim, List.of(lease.put(StoredJobEntry.ofHolder(context.node()))))
+                .thenCompose(claimed -> {
+                    if (claimed.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    token = claimed.get();
+                    options().timeLimit().ifPresent(this::limitTime);
+                    context.runtime().callbacks().execute(this::work);
+                    return CompletableFuture.allOf(returned, recorded);
+                });
+    }
+
+    private void limitTime(Duration limit) {
+        deadlineNanos = context.runtime().time().nanos() + limit.toNanos();
+        limitTimer = context.timers().schedule(limit, () -> {
+            stopIfInvalid();
+            limitTimer = context.timers().schedule(options().lease(), () -> record(Objects.requireNonNull(stop)));
+        });
+    }
+
+    private void work() {
+        boolean started = enter();
+        Throwable failure = null;
+        CURRENT.set(this);
+        try {
+            started = started && job.run(this);
+        } catch (Throwable e) {
+            failure = e;
+        } finally {
+            CURRENT.remove();
+        }
+        Ending ending = exit(failure);
+        if (failure != null && (ending.outcome() == JobOutcome.FAILED || !(failure instanceof InterruptedException))) {
+            LogEvent.JOBS_TASK_FAILED
+                    .on(log)
+                    .setCause(failure)
+                    .log("The task of {} for {} has thrown an exception", slot, due());
+        }
+        Ending result = started ? ending : null;
+        context.mailbox().post(() -> {
+            record(result);
+            returned.complete(null);
+        });
+    }
+
+    private synchronized boolean enter() {
+        working = true;
+        thread = Thread.currentThread();
+        return !draining && isValid();
+    }
+
+    /** A task that has lost its validity may have returned because of that, so only a valid attempt succeeds. */
+    private synchronized Ending exit(@Nullable Throwable failure) {
+        thread = null;
+        Thread.interrupted();
+        stopIfInvalid();
+        working = false;
+        if (stop != null) {
+            return new Ending(stop.outcome(), stop.detail(), context.clock().stamp());
+        }
+        if (failure != null) {
+            return ending(draining ? JobOutcome.INTERRUPTED : JobOutcome.FAILED, failure.toString());
+        }
+        if (joined) { // The fence corrects this outcome if the transaction has committed.
+            return ending(JobOutcome.FAILED, "the transaction that was to finish the run has rolled back");
+        }
+        return skipReason == null ? ending(JobOutcome.SUCCEEDED, "") : ending(JobOutcome.SKIPPED, skipReason);
+    }
+
+    /** Begins a shutdown. The task continues, but an exception no longer counts as its failure. */
+    void drain() {
+        draining = true;
+    }
+
+    /** Stops the attempt if it has lost its lease or its shard, or has reached its time limit. */
+    void stopIfInvalid() {
+        if (token.isAbsent()) {
+            return;
+        }
+        if (isPastDeadline()) {
+            Duration limit = options().timeLimit().orElseThrow();
+            stop(JobOutcome.TIMED_OUT, "the time limit of " + Text.of(limit) + " has elapsed");
+        } else if (!lease.isValid()) {
+            stop(JobOutcome.LOST, "the lease is lost");
+        } else if (!hasShard()) {
+            stop(JobOutcome.INTERRUPTED, "the shard is lost");
+        }
+    }
+
+    /** Ends the validity and interrupts the task. The first reason becomes the outcome. */
+    synchronized void stop(JobOutcome outcome, String detail) {
+        if (stop == null) {
+            stop = ending(outcome, detail);
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    /** Writes the ending, or gives up the claim if there is none. */
+    private void record(@Nullable Ending ending) {
+        if (!recording) {
+            recording = true;
+            limitTimer.cancel();
+            record(ending, 0);
+        }
+    }
+
+    /** Retries until the store replies, because a finished run would otherwise be repeated. */
+    private void record(@Nullable Ending ending, int retry) {
+        var unused = CompletableFuture.completedFuture(token)
+                .thenCompose(version -> ending == null
+                        ? writer.restore(version, before.state())
+                        : writer.end(claimed(), version, ending, needsFence(ending)))
+                .whenComplete((current, failure) -> {
+                    if (failure != null && !context.runtime().service().isClosed()) {
+                        log.debug("Failed to record the outcome of {}", slot, failure);
+                        context.timers().schedule(BACKOFF.delay(retry), () -> record(ending, retry + 1));
+                        return;
+                    }
+                    if (failure == null && !current && retry == 0 && ending != null) {
+                        LogEvent.JOBS_OUTCOME_DISCARDED
+                                .on(log)
+                                .log(
+                                        "Attempt {} of {} for {} has ended as {}, but no longer has the current token",
+                                        attempt(),
+                                        slot,
+                                        due(),
+                                        ending.outcome());
+                    }
+                    lease.release();
+                    recorded.complete(null);
+                });
+    }
+
+    private static boolean needsFence(Ending ending) {
+        return ending.outcome() != JobOutcome.SUCCEEDED && ending.outcome() != JobOutcome.SKIPPED;
+    }
+
+    private Facts claimed() {
+        return new Facts(before.definition(), claim.state(), claim.state().progress(), true);
+    }
+
+    private Ending ending(JobOutcome outcome, String detail) {
+        return new Ending(outcome, detail, context.clock().stamp());
+    }
+
+    private JobOptions options() {
+        return job.rule().options();
+    }
+
+    private boolean isPastDeadline() {
+        return options().timeLimit().isPresent() && context.runtime().time().nanos() - deadlineNanos >= 0;
+    }
+
+    private boolean hasShard() {
+        return shard.isEmpty() || shard.get().isValid();
+    }
+
+    @Override
+    public boolean isValid() {
+        return working && stop == null && !isPastDeadline() && hasShard() && lease.isValid();
+    }
+
+    @Override
+    public Finish prepareFinish() {
+        if (!isValid()) {
+            throw new NotAppliedException(
+                    "attempt " + attempt() + " of " + slot + " is no longer valid, so its transaction must roll back");
+        }
+        joined = true;
+        return new Finish(slot.key(Slot.STATE), SlotWriter.finished(token));
+    }
+
+    @Override
+    public RecipeMap<?> map() {
+        return RecipeMap.of(context.map());
+    }
+
+    @Override
+    public String job() {
+        return slot.job();
+    }
+
+    @Override
+    public Instant due() {
+        return Instant.ofEpochMilli(run.due());
+    }
+
+    @Override
+    public int attempt() {
+        return run.attempt();
+    }
+
+    @Override
+    public boolean isManual() {
+        return run.manual();
+    }
+
+    @Override
+    public Optional<Shard> shard() {
+        return shard;
+    }
+
+    @Override
+    public FencingToken token() {
+        return FencingToken.of(token);
+    }
+
+    @Override
+    public void skip(String reason) {
+        skipReason = Objects.requireNonNull(reason, "reason");
+    }
+
+    @Override
+    public String toString() {
+        return "JobRun[" + slot + ", due=" + due() + ", attempt=" + attempt() + ", token=" + token() + "]";
+    }
+}

@@ -1,0 +1,193 @@
+package io.distsync.job;
+
+import io.distsync.CommitOutcome;
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.SyncMap;
+import io.distsync.Versioned;
+import io.distsync.backend.Selection;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.job.SlotWriter.Context;
+import io.distsync.job.StoredJobEntry.Definition;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The blocking operations on stored jobs. They work on any node, whether or not it has scheduled the job. Thread-safe. */
+final class JobCommands {
+
+    private final Context context;
+    private final JobDriver driver;
+    private final SyncMap<StoredJobEntry> map;
+
+    JobCommands(Context context, JobDriver driver) {
+        this.context = context;
+        this.driver = driver;
+        this.map = context.map();
+    }
+
+    static ServiceClosedException closed() {
+        return new ServiceClosedException("the jobs are closed");
+    }
+
+    /** Changes the definition, and returns when the local view shows the change. */
+    Definition update(String name, UnaryOperator<Definition> change) {
+        String key = Slot.DEFINITION + name;
+        await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
+        Optional<Versioned<StoredJobEntry>> current = map.get(key);
+        while (true) {
+            Versioned<StoredJobEntry> entry = current.orElseThrow(() -> new UnknownJobException(name));
+            Definition changed =
+                    change.apply(Objects.requireNonNull(entry.value().definition()));
+            CommitOutcome<StoredJobEntry> outcome = map.commit(commit -> commit.expect(key, entry.version())
+                    .put(key, StoredJobEntry.of(changed))
+                    .select(Selection.keys(key)));
+            if (outcome.isCommitted()) {
+                await(whenViewHas(outcome.head()));
+                return changed;
+            }
+            current = outcome.selected().entries().stream().findFirst().map(MapEntry::versioned);
+        }
+    }
+
+    List<JobRecord> history(String name) {
+        List<JobRecord> records = entries(Slot.HISTORY, name, Slot::ofHistoryKey).stream()
+                .sorted(Comparator.comparing((MapEntry<StoredJobEntry> entry) ->
+                                entry.versioned().version())
+                        .reversed())
+                .map(entry -> Objects.requireNonNull(entry.value().record()).toRecord(Slot.ofHistoryKey(entry.key())))
+                .toList();
+        if (records.isEmpty()) {
+            await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
+            if (map.get(Slot.DEFINITION + name).isEmpty()) {
+                throw new UnknownJobException(name);
+            }
+        }
+        return records;
+    }
+
+    /**
+     * A job with shards can have more entries than a commit. The first commit therefore pauses the job and ends its past, so that no
+     * node starts a slot whose memory is gone, even if this call fails half way.
+     */
+    void delete(String name) {
+        requireNoAttempt(name);
+        long now = context.clock().stamp();
+        AtomicReference<Definition> before = new AtomicReference<>();
+        update(name, stored -> {
+            before.set(stored);
+            return new Definition(stored.schedule(), now, now, true, 0);
+        });
+        try {
+            requireNoAttempt(name);
+        } catch (RejectedException e) {
+            update(name, paused -> Objects.requireNonNull(before.get()));
+            throw e;
+        }
+        List<String> keys = Stream.of(
+                        entries(Slot.HISTORY, name, Slot::ofHistoryKey),
+                        entries(Slot.STATE, name, key -> Slot.parse(Slot.STATE, key)))
+                .flatMap(entries -> entries.stream().map(MapEntry::key))
+                .collect(Collectors.toCollection(ArrayList::new));
+        keys.add(Slot.DEFINITION + name);
+        Version head = Version.ABSENT;
+        for (int from = 0; from < keys.size(); from += Limits.MAX_MUTATIONS) {
+            List<String> batch = keys.subList(from, Math.min(keys.size(), from + Limits.MAX_MUTATIONS));
+            head = map.commit(commit -> batch.forEach(commit::delete)).head();
+        }
+        await(whenViewHas(head));
+    }
+
+    private void requireNoAttempt(String name) {
+        if (!entries(Slot.LEASE, name, key -> Slot.parse(Slot.LEASE, key)).isEmpty()) {
+            throw new RejectedException(
+                    "job '" + Text.quote(name) + "' is running; pause it, and delete it when the run has ended");
+        }
+    }
+
+    private List<MapEntry<StoredJobEntry>> entries(String kind, String name, Function<String, Slot> slotOfKey) {
+        List<MapEntry<StoredJobEntry>> entries = new ArrayList<>();
+        String after = null;
+        MapPage<StoredJobEntry> page;
+        do {
+            page = map.read(new Selection.Range(kind + name + "/", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+            entries.addAll(page.entries());
+            after = entries.isEmpty() ? null : entries.get(entries.size() - 1).key();
+        } while (page.more());
+        entries.removeIf(entry -> !slotOfKey.apply(entry.key()).job().equals(name));
+        return entries;
+    }
+
+    List<JobStatus> status() {
+        CompletableFuture<List<JobStatus>> status = new CompletableFuture<>();
+        Runnable report = () ->
+                status.completeAsync(() -> JobReport.of(driver.view(), driver.jobs(), context.clock()), Runnable::run);
+        context.mailbox().post(report);
+        return status.join();
+    }
+
+    List<JobStatus> fetchStatus() {
+        if (!await(whenViewHas(map.read(Selection.none()).head()))) {
+            throw new DeadlineExceededException("the jobs were not loaded within "
+                    + Text.of(context.runtime().service().timeout()));
+        }
+        return status();
+    }
+
+    /** The view can lag behind the commits of a step, so only a node that stays idle while its view catches up is idle. */
+    CompletableFuture<Void> whenIdle() {
+        return stepCountWhenIdle()
+                .thenCompose(before -> map.readAsync(Selection.none())
+                        .thenCompose(page -> whenViewHas(page.head()))
+                        .thenCompose(reached -> stepCountWhenIdle())
+                        .thenCompose(
+                                after -> after.equals(before) ? CompletableFuture.completedFuture(null) : whenIdle()));
+    }
+
+    private CompletableFuture<Long> stepCountWhenIdle() {
+        AtomicLong count = new AtomicLong();
+        return inMailbox(done -> {
+                    driver.refreshShards();
+                    driver.when(
+                            () -> {
+                                count.set(driver.stepCount());
+                                return driver.isIdle();
+                            },
+                            done);
+                })
+                .thenApply(idle -> count.get());
+    }
+
+    private CompletableFuture<Void> whenViewHas(Version head) {
+        return inMailbox(done -> driver.view().whenReached(head, done));
+    }
+
+    /** Runs the action in the mailbox. Dependent stages of the result run outside it, so they may block. */
+    CompletableFuture<Void> inMailbox(Consumer<CompletableFuture<Void>> action) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> outside = done.whenCompleteAsync(
+                (result, failure) -> {}, context.runtime().callbacks());
+        context.mailbox().post(() -> action.accept(done));
+        return outside;
+    }
+
+    private boolean await(CompletableFuture<Void> future) {
+        return CloseAwaiter.await(future, context.runtime().service().timeout());
+    }
+}

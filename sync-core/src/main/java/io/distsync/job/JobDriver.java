@@ -1,0 +1,383 @@
+package io.distsync.job;
+
+import static io.distsync.job.JobSchedule.NEVER;
+
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.job.JobRule.Facts;
+import io.distsync.job.JobRule.Transition;
+import io.distsync.job.SlotWriter.Context;
+import io.distsync.job.StoredJobEntry.Definition;
+import io.distsync.time.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits with one timer for the next job that needs a commit, and starts one step for it. */
+final class JobDriver implements JobView.Observer {
+
+    /*
+     * Idea. A step registers a job, ends a lost attempt, records missed due times, or is a whole attempt. A job has one step at a
+     * time on each node. Every commit checks the versions on which it rests, so a lagging view causes only conflicts. After a
+     * step, a job therefore waits for a change of its entries, or else for a back-off.
+     *
+     * Threads. The mailbox calls all methods.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(JobDriver.class);
+
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
+
+    /** The longest sleep. Timers follow the monotonic clock, so the driver must look whether the wall clock has jumped. */
+    private static final long MAX_SLEEP_MILLIS = 10_000;
+
+    /** The interval at which jobs with shards look at their group, which involves no I/O. */
+    private static final Duration SHARD_CHECK_INTERVAL = Duration.ofMillis(250);
+
+    private final Context context;
+    private final int concurrency;
+    private final JobView view;
+    private final Map<String, LocalJob> jobs = new HashMap<>();
+    private final Agenda<String> agenda = new Agenda<>();
+    private final Set<String> unregistered = new LinkedHashSet<>();
+    private final Map<String, Step> steps = new HashMap<>();
+    private final Map<String, JobAttempt> attempts = new HashMap<>();
+    private final Map<String, Integer> retries = new HashMap<>();
+    private final List<Condition> conditions = new ArrayList<>();
+    private Scheduler.Cancellable timer = () -> {};
+    private boolean started;
+    private boolean comparingClocks;
+    private boolean checkingShards;
+    private int clockRetries;
+    private long stepCount;
+
+    /** A step in progress, or the back-off after it. */
+    private static final class Step {
+
+        boolean sawChange;
+        Scheduler.@Nullable Cancellable backoff;
+    }
+
+    private record Condition(BooleanSupplier test, CompletableFuture<Void> met) {}
+
+    JobDriver(Context context, int concurrency) {
+        this.context = context;
+        this.concurrency = concurrency;
+        this.view = new JobView(context.map(), context.mailbox(), this);
+    }
+
+    JobView view() {
+        return view;
+    }
+
+    Map<String, LocalJob> jobs() {
+        return jobs;
+    }
+
+    /** Returns a number that grows with each step. */
+    long stepCount() {
+        return stepCount;
+    }
+
+    void add(LocalJob job) {
+        jobs.put(job.name(), job);
+        if (job.hasShards() && !checkingShards) {
+            checkShards();
+        }
+        plan(job);
+        advance();
+    }
+
+    void remove(String name) {
+        jobs.remove(name);
+        updateAgenda(name);
+        advance();
+    }
+
+    void start() {
+        started = true;
+        advance();
+    }
+
+    /** Starts no further step, and completes the future when the running attempts are recorded or abandoned. */
+    void stop(Duration timeout, CompletableFuture<Void> stopped) {
+        started = false;
+        List<JobAttempt> running = List.copyOf(attempts.values());
+        running.forEach(JobAttempt::drain);
+        Scheduler.Cancellable interrupt = context.timers().schedule(timeout, () -> interrupt(running));
+        Scheduler.Cancellable abandon =
+                context.timers().schedule(timeout.plus(CloseAwaiter.STORE_TIMEOUT), () -> stopped.complete(null));
+        when(() -> running.stream().noneMatch(attempts::containsValue), stopped);
+        var unused = stopped.thenRun(() -> context.mailbox().post(() -> {
+            interrupt.cancel();
+            abandon.cancel();
+        }));
+    }
+
+    /** Stops everything at once. The lease of a task that still runs expires. */
+    void close() {
+        started = false;
+        interrupt(attempts.values());
+        context.timers().cancelAll();
+        conditions.forEach(condition -> condition.met().completeExceptionally(JobCommands.closed()));
+        conditions.clear();
+    }
+
+    private static void interrupt(Collection<JobAttempt> running) {
+        running.forEach(attempt -> attempt.stop(JobOutcome.INTERRUPTED, "the node is shutting down"));
+    }
+
+    /** Completes the future once the test passes. */
+    void when(BooleanSupplier test, CompletableFuture<Void> met) {
+        conditions.add(new Condition(test, met));
+        advance();
+    }
+
+    /** Returns whether this node has nothing to do until a later time. */
+    boolean isIdle() {
+        return steps.isEmpty() && (!started || jobs.isEmpty() || (view.isLoaded() && !hasWork()));
+    }
+
+    /** Returns whether this node is about to store the definition of the job. */
+    boolean willRegister(String name) {
+        LocalJob job = jobs.get(name);
+        return started && job != null && !job.isRegistered() && context.clock().problem() == null;
+    }
+
+    private boolean hasWork() {
+        return !unregistered.isEmpty()
+                || !context.clock().isSteady()
+                || agenda.firstTime() <= context.clock().now();
+    }
+
+    @Override
+    public void onSnapshot(Map<String, StoredJob> before) {
+        for (LocalJob job : jobs.values()) {
+            StoredJob former = before.get(job.name());
+            if (former != null
+                    && former.definition() != null
+                    && view.job(job.name()).definition() == null) {
+                // The store has lost the job, so this node supplies the due times that it knows to be unfinished.
+                long age = Math.max(0, context.clock().now() - former.nextDue() + 1);
+                job.markUnregistered(nanos() - TimeUnit.MILLISECONDS.toNanos(age));
+            }
+            noteChange(job.name());
+            plan(job);
+        }
+    }
+
+    @Override
+    public void onChange(String name, @Nullable Slot slot) {
+        LocalJob job = jobs.get(name);
+        noteChange(name);
+        if (job == null) {
+            return;
+        }
+        StoredJob stored = view.job(name);
+        if (slot != null) {
+            job.plan(slot, stored);
+            updateAgenda(name);
+            return;
+        }
+        if (stored.definition() == null) {
+            job.markUnregistered(nanos());
+        }
+        plan(job);
+    }
+
+    @Override
+    public void onApplied() {
+        advance();
+    }
+
+    private void noteChange(String name) {
+        retries.remove(name);
+        Step step = steps.get(name);
+        if (step != null && step.backoff != null) {
+            step.backoff.cancel();
+            steps.remove(name);
+        } else if (step != null) {
+            step.sawChange = true;
+        }
+    }
+
+    private void plan(LocalJob job) {
+        StoredJob stored = view.job(job.name());
+        Definition definition = stored.definition();
+        if (definition != null
+                && definition.schedule().equals(job.rule().schedule().description())) {
+            job.markRegistered();
+        }
+        job.planAll(stored);
+        updateAgenda(job.name());
+    }
+
+    private void updateAgenda(String name) {
+        LocalJob job = steps.containsKey(name) ? null : jobs.get(name);
+        agenda.put(name, job != null && job.isRegistered() ? job.firstTime() : NEVER);
+        if (job != null && !job.isRegistered()) {
+            unregistered.add(name);
+        } else {
+            unregistered.remove(name);
+        }
+    }
+
+    private void checkShards() {
+        refreshShards();
+        checkingShards = jobs.values().stream().anyMatch(LocalJob::hasShards);
+        if (checkingShards) {
+            context.timers().schedule(SHARD_CHECK_INTERVAL, this::checkShards);
+        }
+        advance();
+    }
+
+    void refreshShards() {
+        attempts.values().forEach(JobAttempt::stopIfInvalid);
+        for (LocalJob job : jobs.values()) {
+            if (job.hasShards()) {
+                job.refreshShards(view.job(job.name()));
+                updateAgenda(job.name());
+            }
+        }
+    }
+
+    /** Starts all steps that are due, and sets the timer for the next one. */
+    private void advance() {
+        timer.cancel();
+        if (started && !jobs.isEmpty()) {
+            view.follow();
+            if (view.isLoaded() && !comparingClocks) {
+                startSteps();
+            }
+        }
+        conditions.removeIf(condition -> condition.met().isDone()
+                || (condition.test().getAsBoolean() && condition.met().complete(null)));
+    }
+
+    private void startSteps() {
+        if (hasWork() && !context.clock().isConfirmed()) {
+            compareClocks();
+            return;
+        }
+        long now = context.clock().now();
+        long stamp = context.clock().stamp();
+        if (!context.clock().isSteady()) { // The clock has jumped between the check and the readings.
+            compareClocks();
+            return;
+        }
+        while (!unregistered.isEmpty()) {
+            LocalJob job =
+                    Objects.requireNonNull(jobs.get(unregistered.iterator().next()));
+            step(job, () -> register(job, now));
+        }
+        while (agenda.firstTime() <= now && attempts.size() < concurrency) {
+            LocalJob job = Objects.requireNonNull(jobs.get(agenda.first()));
+            step(job, () -> act(job, now, stamp));
+        }
+        long sleep =
+                agenda.firstTime() <= now ? MAX_SLEEP_MILLIS : Math.min(MAX_SLEEP_MILLIS, agenda.firstTime() - now);
+        timer = context.timers().schedule(Duration.ofMillis(sleep), this::advance);
+    }
+
+    private void compareClocks() {
+        comparingClocks = true;
+        context.clock().compare(context.mailbox(), confirmed -> {
+            clockRetries = confirmed ? 0 : clockRetries + 1;
+            Runnable resume = () -> {
+                comparingClocks = false;
+                advance();
+            };
+            if (confirmed) {
+                resume.run();
+            } else {
+                context.timers().schedule(BACKOFF.delay(clockRetries - 1), resume);
+                advance();
+            }
+        });
+    }
+
+    private CompletableFuture<?> register(LocalJob job, long now) {
+        StoredJob stored = view.job(job.name());
+        long since = now - TimeUnit.NANOSECONDS.toMillis(nanos() - job.knownSinceNanos());
+        long formerNextDue = stored.definition() == null ? NEVER : stored.nextDue();
+        Definition definition = job.rule().define(stored.definition(), formerNextDue, since);
+        String key = Slot.DEFINITION + job.name();
+        return context.map()
+                .commitAsync(commit ->
+                        commit.expect(key, stored.definitionVersion()).put(key, StoredJobEntry.of(definition)));
+    }
+
+    private CompletableFuture<?> act(LocalJob job, long now, long stamp) {
+        StoredJob stored = view.job(job.name());
+        Slot slot = job.firstSlot();
+        Facts facts = stored.facts(slot);
+        if (facts.state().claimed()) {
+            return new SlotWriter(context, job.rule(), slot).recover(stored);
+        }
+        if (job.shard(slot).filter(shard -> !shard.isActive()).isPresent()) {
+            job.refreshShards(stored);
+            return CompletableFuture.completedFuture(null);
+        }
+        Transition transition = job.rule().start(facts, context.node(), now, stamp);
+        if (!transition.state().claimed()) {
+            return new SlotWriter(context, job.rule(), slot).start(stored, transition, List.of());
+        }
+        JobAttempt attempt = new JobAttempt(context, job, slot, facts, transition);
+        attempts.put(job.name(), attempt);
+        return attempt.start(stored);
+    }
+
+    private void step(LocalJob job, Supplier<CompletableFuture<?>> action) {
+        Step step = new Step();
+        stepCount++;
+        steps.put(job.name(), step);
+        updateAgenda(job.name());
+        var unused = CompletableFuture.completedFuture(action)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> context.mailbox().post(() -> endStep(job.name(), step, failure)));
+    }
+
+    private void endStep(String name, Step step, @Nullable Throwable failure) {
+        attempts.remove(name);
+        if (step.sawChange && failure == null) {
+            release(name);
+            return;
+        }
+        int count = retries.merge(name, 1, Integer::sum);
+        if (failure != null && started && LogEvent.shouldLogOccurrence(count)) {
+            LogEvent.JOBS_WRITE_FAILED
+                    .on(log)
+                    .log(
+                            "Job '{}' waits, because this node cannot write its state: {}",
+                            Text.printable(name),
+                            Text.printable(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure))));
+        }
+        step.backoff = context.timers().schedule(BACKOFF.delay(count - 1), () -> release(name));
+        advance();
+    }
+
+    private void release(String name) {
+        steps.remove(name);
+        updateAgenda(name);
+        advance();
+    }
+
+    private long nanos() {
+        return context.runtime().time().nanos();
+    }
+}

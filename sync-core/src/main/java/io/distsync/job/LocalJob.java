@@ -1,0 +1,138 @@
+package io.distsync.job;
+
+import static io.distsync.job.JobSchedule.NEVER;
+
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.shard.Shard;
+import io.distsync.shard.ShardGroup;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A job that this node has scheduled, with the times at which its slots need a commit. Only the driver's mailbox changes it. */
+final class LocalJob {
+
+    private static final Logger log = LoggerFactory.getLogger(LocalJob.class);
+
+    private final String name;
+    private final JobRule rule;
+    private final JobTask task;
+    private final @Nullable ShardGroup group;
+    private final Agenda<Slot> agenda = new Agenda<>();
+    private Map<Slot, Optional<Shard>> slots;
+    private @Nullable String problem;
+
+    /** The monotonic time from which the due times of a new job count. */
+    private long knownSinceNanos;
+
+    private boolean registered;
+
+    LocalJob(String name, JobRule rule, JobTask task, @Nullable ShardGroup group, long nowNanos) {
+        this.name = name;
+        this.rule = rule;
+        this.task = task;
+        this.group = group;
+        this.slots = group == null ? Map.of(new Slot(name, 0, 0), Optional.empty()) : Map.of();
+        this.knownSinceNanos = nowNanos;
+    }
+
+    String name() {
+        return name;
+    }
+
+    JobRule rule() {
+        return rule;
+    }
+
+    @Nullable
+    String problem() {
+        return problem;
+    }
+
+    boolean hasShards() {
+        return group != null;
+    }
+
+    Optional<Shard> shard(Slot slot) {
+        return slots.getOrDefault(slot, Optional.empty());
+    }
+
+    /** Runs the task, unless its shard has begun to stop. A hand-over waits for the task. */
+    boolean run(JobRun run) throws Exception {
+        if (group == null) {
+            task.run(run);
+            return true;
+        }
+        return group.runIfActive(run.shard().orElseThrow(), shard -> task.run(run));
+    }
+
+    long knownSinceNanos() {
+        return knownSinceNanos;
+    }
+
+    boolean isRegistered() {
+        return registered;
+    }
+
+    void markRegistered() {
+        registered = true;
+    }
+
+    /** Makes the job register again, with due times from the given monotonic time. */
+    void markUnregistered(long sinceNanos) {
+        registered = false;
+        knownSinceNanos = sinceNanos;
+    }
+
+    /** Adopts the shards that this node owns now. */
+    void refreshShards(StoredJob stored) {
+        if (group == null) {
+            return;
+        }
+        Map<Slot, Optional<Shard>> before = slots;
+        slots = new LinkedHashMap<>();
+        group.owned().forEach(shard -> slots.put(new Slot(name, shard.count(), shard.index()), Optional.of(shard)));
+        Stream.concat(before.keySet().stream(), slots.keySet().stream())
+                .filter(slot -> before.containsKey(slot) != slots.containsKey(slot))
+                .forEach(slot -> plan(slot, stored));
+    }
+
+    void planAll(StoredJob stored) {
+        problem = null;
+        slots.keySet().forEach(slot -> plan(slot, stored));
+    }
+
+    void plan(Slot slot, StoredJob stored) {
+        agenda.put(slot, NEVER);
+        if (slots.containsKey(slot) && stored.definition() != null) {
+            try {
+                agenda.put(slot, rule.actionTime(stored.facts(slot)));
+            } catch (RuntimeException e) {
+                onScheduleFailed(e);
+            }
+        }
+    }
+
+    void onScheduleFailed(RuntimeException failure) {
+        if (problem == null) {
+            LogEvent.JOBS_SCHEDULE_FAILED
+                    .on(log)
+                    .setCause(failure)
+                    .log("Cannot compute the next due time of job '{}'", Text.printable(name));
+        }
+        problem = "the schedule has failed: " + failure;
+    }
+
+    long firstTime() {
+        return agenda.firstTime();
+    }
+
+    Slot firstSlot() {
+        return agenda.first();
+    }
+}

@@ -1,0 +1,158 @@
+package io.distsync.job;
+
+import io.distsync.job.JobRule.Facts;
+import io.distsync.job.StoredJobEntry.Definition;
+import io.distsync.job.StoredJobEntry.Progress;
+import io.distsync.job.StoredJobEntry.State;
+import io.distsync.version.Version;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The local copy of the entries of one job. Only the driver's mailbox uses it. */
+final class StoredJob {
+
+    private final String name;
+    private final Map<Integer, Layout> layouts = new HashMap<>();
+    private final Set<Slot> leased = new HashSet<>();
+    private @Nullable Versioned<Definition> definition;
+    private @Nullable Versioned<JobRecord> last;
+
+    StoredJob(String name) {
+        this.name = name;
+    }
+
+    /** The slots that the job has for one number of shards. */
+    private static final class Layout {
+
+        final Map<Slot, Versioned<State>> states = new HashMap<>();
+        Version written = Version.ABSENT;
+
+        /** The progress that all slots have reached, or {@code null} if it must be computed again. */
+        @Nullable
+        Progress common;
+    }
+
+    /** A value with the version of its entry. */
+    record Versioned<T>(T value, Version version) {}
+
+    void setDefinition(@Nullable Definition value, Version version) {
+        definition = value == null ? null : new Versioned<>(value, version);
+        last = value == null ? null : last;
+    }
+
+    void setState(Slot slot, @Nullable State value, Version version) {
+        Layout layout = layouts.computeIfAbsent(slot.shards(), shards -> new Layout());
+        layout.common = null;
+        if (value != null) {
+            layout.states.put(slot, new Versioned<>(value, version));
+            layout.written = version.isNewerThan(layout.written) ? version : layout.written;
+        } else {
+            layout.states.remove(slot);
+        }
+        if (layout.states.isEmpty()) {
+            layouts.remove(slot.shards());
+        }
+    }
+
+    void setLeased(Slot slot, boolean value) {
+        if (value) {
+            leased.add(slot);
+        } else {
+            leased.remove(slot);
+        }
+    }
+
+    void addRecord(JobRecord record, Version version) {
+        if (last == null || version.isNewerThan(last.version())) {
+            last = new Versioned<>(record, version);
+        }
+    }
+
+    boolean isEmpty() {
+        return definition == null && layouts.isEmpty() && leased.isEmpty();
+    }
+
+    String name() {
+        return name;
+    }
+
+    @Nullable
+    Definition definition() {
+        return definition == null ? null : definition.value();
+    }
+
+    Version definitionVersion() {
+        return definition == null ? Version.ABSENT : definition.version();
+    }
+
+    @Nullable
+    JobRecord last() {
+        return last == null ? null : last.value();
+    }
+
+    Versioned<State> state(Slot slot) {
+        Layout layout = layouts.get(slot.shards());
+        Versioned<State> state = layout == null ? null : layout.states.get(slot);
+        return state == null ? new Versioned<>(State.NEW, Version.ABSENT) : state;
+    }
+
+    /** Returns the slots for the number of shards that was written last. */
+    List<Slot> currentSlots() {
+        int shards = layouts.entrySet().stream()
+                .max(Comparator.comparing(layout -> layout.getValue().written))
+                .map(Map.Entry::getKey)
+                .orElse(0);
+        return IntStream.range(0, Math.max(1, shards))
+                .mapToObj(index -> new Slot(name, shards, index))
+                .toList();
+    }
+
+    /** Returns the facts of a slot. The job must have a definition. */
+    Facts facts(Slot slot) {
+        State state = state(slot).value();
+        Progress progress = state.progress();
+        for (Map.Entry<Integer, Layout> other : layouts.entrySet()) {
+            if (other.getKey() != slot.shards()) {
+                progress = progress.max(commonProgress(other.getKey(), other.getValue()));
+            }
+        }
+        return new Facts(Objects.requireNonNull(definition()), state, progress, leased.contains(slot));
+    }
+
+    /** A new number of shards moves keys between slots, so it continues from the progress that holds for all keys. */
+    private static Progress commonProgress(int shards, Layout layout) {
+        if (layout.common == null) {
+            layout.common = layout.states.size() < shards
+                    ? Progress.NONE
+                    : layout.states.values().stream()
+                            .map(state -> state.value().progress())
+                            .reduce(Progress::min)
+                            .orElseThrow();
+        }
+        return layout.common;
+    }
+
+    /** Returns the next due time of a slot for a node that does not have the stored schedule. */
+    static long storedNextDue(Facts facts) {
+        State state = facts.state();
+        Definition definition = facts.definition();
+        return state.schedule().equals(definition.schedule())
+                ? state.next()
+                : Math.max(state.progress().due() < definition.firstDue() ? 0 : state.next(), definition.firstDue());
+    }
+
+    /** Returns the earliest due time that has not started, by the stored schedule. The job must have a definition. */
+    long nextDue() {
+        return currentSlots().stream()
+                .mapToLong(slot -> storedNextDue(facts(slot)))
+                .min()
+                .orElseThrow();
+    }
+}
