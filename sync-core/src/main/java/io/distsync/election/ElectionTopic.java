@@ -92,6 +92,11 @@ final class ElectionTopic {
         printableName = Text.printable(TopicName.given(map.topic().name()));
     }
 
+    /** Returns the name of the topic in the store. */
+    String name() {
+        return map.topic().name();
+    }
+
     void start() {
         try {
             var unused = replica.onChange(new ReplicaListener()); // Closing the map ends the subscription.

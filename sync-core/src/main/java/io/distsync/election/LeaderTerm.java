@@ -1,5 +1,6 @@
 package io.distsync.election;
 
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -14,6 +15,15 @@ public interface LeaderTerm {
 
     /** Returns a fencing token that is larger than that of every earlier term. External resources should check it. */
     FencingToken token();
+
+    /**
+     * Returns the token under a name that belongs to this election, for example to fence an append to an event store.
+     *
+     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
+     */
+    default Fence fence() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
+    }
 
     /**
      * Returns whether this process still leads, judged by its monotonic clock. The result turns permanently false

@@ -2,6 +2,7 @@ package io.distsync.election;
 
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.message.Text;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
@@ -17,6 +18,7 @@ final class Term implements LeaderTerm {
 
     private final SyncElections elections;
     private final String election;
+    private final String topicName;
     private final LeasedEntry<StoredCandidate> entry;
 
     private final CompletableFuture<RevocationReason> ended = new CompletableFuture<>();
@@ -29,6 +31,7 @@ final class Term implements LeaderTerm {
             BiConsumer<Term, RevocationReason> onLeaseLost) {
         this.elections = elections;
         this.election = election;
+        this.topicName = topic.name();
         entry = topic.newEntry(Succession.LEADER, loss -> onLeaseLost.accept(this, revocationReason(loss)));
     }
 
@@ -59,6 +62,11 @@ final class Term implements LeaderTerm {
     @Override
     public FencingToken token() {
         return FencingToken.of(entry.version());
+    }
+
+    @Override
+    public Fence fence() {
+        return Fence.of(topicName, token());
     }
 
     @Override

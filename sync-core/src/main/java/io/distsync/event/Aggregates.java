@@ -3,12 +3,14 @@ package io.distsync.event;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.StaleTokenException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.AggregateLoader.Loaded;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Joinable;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.lease.Fence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,8 @@ public final class Aggregates<S, C, E> {
     private final Deciders deciders;
     private final AggregateLoader<S, E> loader;
     private final @Nullable SnapshotWriter<S> snapshots;
-    private final Map<Integer, Lock> locks = new ConcurrentHashMap<>();
+    private final Map<Integer, Lock> locks;
+    private final @Nullable Fence fence;
 
     Aggregates(EventLog<E> log, Decider<S, C, E> decider, Deciders deciders) {
         this.log = log;
@@ -57,6 +60,8 @@ public final class Aggregates<S, C, E> {
         this.loader = new AggregateLoader<>(log, decider);
         SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
+        this.locks = new ConcurrentHashMap<>();
+        this.fence = null;
     }
 
     /** Creates a handler for one call inside a transaction. It shares no stripe with commands that may wait for that transaction. */
@@ -66,6 +71,30 @@ public final class Aggregates<S, C, E> {
         this.deciders = shared.deciders;
         this.loader = new AggregateLoader<>(log, decider);
         this.snapshots = shared.snapshots == null ? null : shared.snapshots.on(joined);
+        this.locks = new ConcurrentHashMap<>();
+        this.fence = shared.fence;
+    }
+
+    private Aggregates(Aggregates<S, C, E> shared, Fence fence) {
+        this.log = shared.log;
+        this.decider = shared.decider;
+        this.deciders = shared.deciders;
+        this.loader = shared.loader;
+        this.snapshots = shared.snapshots;
+        this.locks = shared.locks;
+        this.fence = fence;
+    }
+
+    /**
+     * Returns a handler whose commands are {@linkplain Expected#withFence fenced}. This call is cheap and performs no I/O.
+     *
+     * <p>With a stale fence, {@code handle} throws {@link StaleTokenException}, even if the command causes no events. A repeated
+     * command id still returns its original events, and an exception from the decider still reaches the caller.
+     *
+     * @param value replaces any earlier fence of this handler
+     */
+    public Aggregates<S, C, E> withFence(Fence value) {
+        return new Aggregates<>(this, Objects.requireNonNull(value, "fence"));
     }
 
     /**
@@ -220,20 +249,23 @@ public final class Aggregates<S, C, E> {
         String receiptKey = commandId == null ? null : Keys.commandReceipt(stream, commandId);
         Receipt receipt = receiptKey == null ? null : Receipt.find(log.map(), receiptKey);
         if (receipt != null) {
-            return receipt.first() > before.version()
-                    ? null
-                    : new CommandResult<>(before, eventsOf(stream, receipt), true);
+            if (receipt.first() > before.version()) {
+                return null;
+            }
+            Fencing.raiseUnlessStale(log.topic(), fence);
+            return new CommandResult<>(before, eventsOf(stream, receipt), true);
         }
         List<E> events = decider.decide(before.state(), command);
         if (events.isEmpty()) {
-            return new CommandResult<>(before, events, false);
+            return confirm(stream, before) ? new CommandResult<>(before, events, false) : null;
         }
         S state = before.state();
         for (E event : events) {
             state = decider.evolve(state, event);
         }
         Map<String, String> metadata = commandId == null ? Map.of() : Map.of(RecordedEvent.CAUSATION_ID, commandId);
-        Expected expected = Expected.version(before.version());
+        Expected version = Expected.version(before.version());
+        Expected expected = fence == null ? version : version.withFence(fence);
         PendingAppend pending = log.submitOfCommand(
                 events,
                 metadata,
@@ -247,7 +279,22 @@ public final class Aggregates<S, C, E> {
             return new CommandResult<>(after, events, false);
         } catch (WrongVersionException conflict) {
             return null;
+        } catch (StaleTokenException stale) {
+            // An earlier call of this command may have been applied since the receipt was read.
+            if (receiptKey != null && Receipt.find(log.map(), receiptKey) != null) {
+                return null;
+            }
+            throw stale;
         }
+    }
+
+    /** Raises the fence for a command without events. Returns false if an earlier holder has appended since the load. */
+    private boolean confirm(String stream, Aggregate<S> loaded) {
+        if (fence == null) {
+            return true;
+        }
+        Fencing.raise(log.topic(), fence);
+        return new StreamReader(log.map(), stream).version() == loaded.version();
     }
 
     private List<E> eventsOf(String stream, Receipt receipt) {

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.lease.Fence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,11 @@ record Append(
 
     /** Exceeds the fixed parts of a chunk and its index item, and also the size of a receipt. */
     private static final int FRAMING_BYTES = 64;
+
+    @Nullable
+    Fence fence() {
+        return expected.fence();
+    }
 
     /** Returns an upper bound for the payload bytes that this append adds to a commit. */
     long payloadBytes() {

@@ -1,13 +1,17 @@
 package io.distsync.event;
 
+import io.distsync.lease.Fence;
+import io.distsync.lease.FencingToken;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the appends for one commit and groups them by stream. The appends to a stream then share their chunks, so the
@@ -17,6 +21,7 @@ final class AppendBatch {
 
     private final Map<String, Backlog> streams = new LinkedHashMap<>();
     private final Set<String> receipts = new HashSet<>();
+    private final Map<String, FencingToken> tokens = new HashMap<>();
     private long chunks;
     private long bytes;
 
@@ -58,10 +63,28 @@ final class AppendBatch {
                 + (long) AppendPlan.MUTATIONS_PER_STREAM * streams.size()
                 + chunks
                 + receipts.size();
-        if (repeats || mutations > Limits.MAX_MUTATIONS || bytes > maxPayloadBytes) {
+        if (repeats || mutations > Limits.MAX_MUTATIONS || bytes > maxPayloadBytes || !tryAddChecks(append.fence())) {
             return false;
         }
         backlog.appends.add(pending);
         return true;
+    }
+
+    /**
+     * Admits one token for each name. The store compares all checks with the state before the commit, so an older token
+     * would pass beside a newer one.
+     */
+    private boolean tryAddChecks(@Nullable Fence fence) {
+        if (fence != null) {
+            for (Map.Entry<String, FencingToken> token : fence.tokens().entrySet()) {
+                FencingToken other = tokens.putIfAbsent(token.getKey(), token.getValue());
+                if (other != null && !other.equals(token.getValue())) {
+                    return false;
+                }
+            }
+        }
+        int checks =
+                AppendPlan.OWN_CHECKS + AppendPlan.CHECKS_PER_STREAM * streams.size() + receipts.size() + tokens.size();
+        return checks <= Limits.MAX_MUTATIONS;
     }
 }

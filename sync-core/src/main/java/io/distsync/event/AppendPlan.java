@@ -3,6 +3,8 @@ package io.distsync.event;
 import io.distsync.CommitBuilder;
 import io.distsync.LeaseOptions;
 import io.distsync.backend.Check;
+import io.distsync.lease.Fence;
+import io.distsync.lease.FencingToken;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,15 +18,22 @@ import java.util.Set;
  */
 final class AppendPlan {
 
-    /** The cohort, the index entry and {@link Keys#APPENDED}. This also covers the two checks of the cohort. */
+    /** The cohort, the index entry and {@link Keys#APPENDED}. */
     static final int OWN_MUTATIONS = 3;
 
-    /** A seal and a pointer. With at least one chunk, this also covers the three checks of a {@link Tail}. */
+    /** A seal and a pointer. */
     static final int MUTATIONS_PER_STREAM = 2;
+
+    /** The version and the seal of the cohort. */
+    static final int OWN_CHECKS = 2;
+
+    /** The last chunk, the absence of the next chunk, and the former cohort of a {@link Tail}. */
+    static final int CHECKS_PER_STREAM = 3;
 
     private final List<Addition> additions = new ArrayList<>();
     private final List<Verdict> verdicts;
     private final Map<String, Receipt> receipts = new HashMap<>();
+    private final Map<String, FencingToken> tokens = new HashMap<>();
     private final CohortRule.Division division;
     private final ChunkLayout layout;
 
@@ -35,7 +44,7 @@ final class AppendPlan {
      */
     record Verdict(boolean accepted, long version) {}
 
-    /** Plans a batch in which the appends to each stream are adjacent. */
+    /** Plans a batch in which the appends to each stream are adjacent, and each fence has one token. */
     AppendPlan(List<PendingAppend> batch, Tails tails, int maxPayloadBytes) {
         verdicts = new ArrayList<>(batch.size());
         Addition addition = null;
@@ -47,6 +56,10 @@ final class AppendPlan {
             }
             verdicts.add(decide(pending.append(), addition));
             bytes += pending.append().payloadBytes();
+            Fence fence = pending.append().fence();
+            if (fence != null) {
+                tokens.putAll(fence.tokens());
+            }
         }
         division = bytes > maxPayloadBytes
                 ? CohortRule.Division.withoutCohort(additions)
@@ -88,6 +101,7 @@ final class AppendPlan {
         formerCohorts.forEach(check -> commit.expect(check.key(), check.version()));
         seals.forEach(former -> Cohort.seal(commit, former));
         receipts.forEach((key, receipt) -> commit.expectAbsent(key).put(key, receipt.encode(), receiptLease));
+        Fencing.addTo(commit, tokens);
         layout.writeTo(commit);
     }
 

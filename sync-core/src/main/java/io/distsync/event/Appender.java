@@ -9,6 +9,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.StaleTokenException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.message.Text;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -227,7 +229,10 @@ final class Appender {
         Set<String> staleStreams = new HashSet<>();
         Map<String, Receipt> receipts = new HashMap<>();
         for (CommitOutcome.Failed<byte[]> failed : conflict.failed()) {
-            String key = ((Check.VersionIs) failed.check()).key();
+            if (!(failed.check() instanceof Check.VersionIs check)) {
+                continue; // A fence concerns appends, not streams.
+            }
+            String key = check.key();
             if (plan.isReceipt(key)) {
                 receipts.put(
                         key,
@@ -244,7 +249,10 @@ final class Appender {
         for (PendingAppend pending : batch) {
             pending.markUnsent();
             Receipt receipt = receipts.get(pending.append().receiptKey());
-            if (receipt != null) {
+            StaleTokenException stale = Fencing.failureOf(pending.append().fence(), conflict);
+            if (stale != null) {
+                failUnlessRepeated(pending, stale);
+            } else if (receipt != null) {
                 onReceipt(pending, receipt);
             } else {
                 (staleStreams.contains(pending.stream()) ? retry.conflicting() : retry.unaffected()).add(pending);
@@ -309,18 +317,22 @@ final class Appender {
     /** Returns the earlier result if the stored events have the ids of the append. The dispatcher reads them. */
     private void succeedIfRepeated(
             PendingAppend pending, Supplier<List<StoredEvent>> earlier, SyncException otherwise) {
-        var unused = CompletableFuture.supplyAsync(earlier, topic::complete).whenComplete((stored, failure) -> {
-            if (failure != null) {
-                pending.fail(Objects.requireNonNullElse(failure.getCause(), failure));
-            } else if (stored.stream()
-                    .map(StoredEvent::id)
-                    .toList()
-                    .equals(pending.append().ids())) {
-                StoredEvent last = stored.get(stored.size() - 1);
-                pending.succeed(new AppendResult(last.number(), last.position()));
-            } else {
-                pending.fail(otherwise);
-            }
-        });
+        var unused = CompletableFuture.supplyAsync(() -> repeat(pending.append(), earlier.get()), topic::complete)
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        pending.fail(Objects.requireNonNullElse(failure.getCause(), failure));
+                    } else {
+                        result.ifPresentOrElse(pending::succeed, () -> pending.fail(otherwise));
+                    }
+                });
+    }
+
+    private Optional<AppendResult> repeat(Append append, List<StoredEvent> stored) {
+        if (!stored.stream().map(StoredEvent::id).toList().equals(append.ids())) {
+            return Optional.empty();
+        }
+        Fencing.raiseUnlessStale(topic, append.fence());
+        StoredEvent last = stored.get(stored.size() - 1);
+        return Optional.of(new AppendResult(last.number(), last.position()));
     }
 }

@@ -2,15 +2,18 @@ package io.distsync.event;
 
 import io.distsync.MapEntry;
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
+import io.distsync.error.StaleTokenException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.Joinable;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.lease.Fence;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -101,6 +104,7 @@ public final class EventStore<E> implements AutoCloseable {
      *
      * @param stream any text of 1 to 400 characters
      * @throws WrongVersionException if the stream does not meet the expectation
+     * @throws StaleTokenException if the expectation has a {@linkplain Expected#withFence fence} that is stale
      * @throws RejectedException if the event store has reached {@link Builder#maxBytes}
      * @throws IllegalArgumentException if the list is empty or too large, or an event's class has no type name
      */
@@ -152,6 +156,27 @@ public final class EventStore<E> implements AutoCloseable {
                     : Keys.appendReceipt(stream, events.get(0).id());
             return new Append(stream, expected, encoded, List.copyOf(ids), receiptKey, null);
         });
+    }
+
+    /**
+     * Records the tokens of a new holder, so that the event store refuses the {@linkplain Expected#withFence fenced appends}
+     * of all earlier holders. Call this method before the first read: until then, an earlier holder can still append. It takes
+     * one commit, and is safe to repeat. Appends without a fence are never refused.
+     *
+     * @throws StaleTokenException if the event store has already seen a newer holder
+     */
+    public void raiseFence(Fence fence) {
+        Objects.requireNonNull(fence, "fence");
+        log.requireOpen();
+        Fencing.raise(log.topic(), fence);
+    }
+
+    /**
+     * Returns the topic of this event store for {@link io.distsync.shard.ShardOptions#withFencedTopics}. Its entries are
+     * internal, and an application must not write them.
+     */
+    public Topic<?> topic() {
+        return log.map().topic();
     }
 
     /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
@@ -389,6 +414,7 @@ public final class EventStore<E> implements AutoCloseable {
      *
      * @return false if the stream does not exist or was already deleted
      * @throws WrongVersionException if the stream does not meet the expectation
+     * @throws StaleTokenException if the stream has events to delete, and the expectation has a fence that is stale
      * @throws RejectedException if a projection has not yet received the last event of the stream
      */
     public boolean deleteStream(String stream, Expected expected) {

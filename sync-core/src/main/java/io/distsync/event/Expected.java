@@ -1,23 +1,27 @@
 package io.distsync.event;
 
+import io.distsync.internal.message.Text;
+import io.distsync.lease.Fence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state that an append requires of its stream. The version of a stream is the number of its last event, or 0 if the
- * stream does not exist.
+ * stream does not exist. An expectation can also require a {@linkplain #withFence fence}. Immutable.
  */
 public final class Expected {
 
-    private static final Expected ANY = new Expected(0, false);
-    private static final Expected EXISTS = new Expected(1, false);
+    private static final Expected ANY = new Expected(0, false, null);
+    private static final Expected EXISTS = new Expected(1, false, null);
 
     private final long minimum;
     private final boolean exact;
+    private final @Nullable Fence fence;
 
-    private Expected(long minimum, boolean exact) {
+    private Expected(long minimum, boolean exact, @Nullable Fence fence) {
         this.minimum = minimum;
         this.exact = exact;
+        this.fence = fence;
     }
 
     /** Accepts every version. */
@@ -37,7 +41,30 @@ public final class Expected {
 
     /** Requires exactly this version. */
     public static Expected version(long version) {
-        return new Expected(ArgumentChecks.notNegative("expected version", version), true);
+        return new Expected(ArgumentChecks.notNegative("expected version", version), true, null);
+    }
+
+    /**
+     * Returns a copy that also requires that the event store has seen no newer holder of a lock, term or shard. Otherwise the
+     * append or deletion fails with {@link io.distsync.error.StaleTokenException} and writes nothing. The check is atomic with
+     * the write, and a successful write {@linkplain EventStore#raiseFence raises the fence} for all streams.
+     *
+     * <p>An {@link EventStore#appendOnce} whose events are already stored returns the earlier result, even if its fence has
+     * become stale. A retry after an unknown outcome therefore reveals whether the events were appended.
+     *
+     * @param value replaces any earlier fence of this expectation
+     */
+    public Expected withFence(Fence value) {
+        return new Expected(minimum, exact, Objects.requireNonNull(value, "fence"));
+    }
+
+    @Nullable
+    Fence fence() {
+        return fence;
+    }
+
+    boolean isAbsent() {
+        return exact && minimum == 0;
     }
 
     boolean matches(long version) {
@@ -54,16 +81,20 @@ public final class Expected {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Expected that && minimum == that.minimum && exact == that.exact;
+        return other instanceof Expected that
+                && minimum == that.minimum
+                && exact == that.exact
+                && Objects.equals(fence, that.fence);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(minimum, exact);
+        return Objects.hash(minimum, exact, fence);
     }
 
     @Override
     public String toString() {
-        return "version " + minimum + (exact ? "" : " or higher");
+        return "version " + minimum + (exact ? "" : " or higher")
+                + (fence == null ? "" : " with " + Text.printable(fence.toString()));
     }
 }

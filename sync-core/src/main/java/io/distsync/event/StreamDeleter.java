@@ -1,14 +1,18 @@
 package io.distsync.event;
 
 import io.distsync.CommitBuilder;
+import io.distsync.CommitOutcome;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.StaleTokenException;
 import io.distsync.event.StreamReader.Slice;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.lease.Fence;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes one stream. The first commit writes the {@link Deletion} and erases the newest chunk, so every load notices the
@@ -29,7 +33,7 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
                 return false;
             }
             Deletion earlier = Deletion.read(topic.map(), stream);
-            if (earlier.number() == version || tryMark(newest.get(0), earlier)) {
+            if (earlier.number() == version || tryMark(newest.get(0), earlier, expected.fence())) {
                 finish(version);
                 return earlier.number() < version;
             }
@@ -38,33 +42,39 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
                 + "' was not deleted within the timeout; the store is slow or the stream is contended");
     }
 
-    private boolean tryMark(Slice newest, Deletion earlier) {
+    private boolean tryMark(Slice newest, Deletion earlier, @Nullable Fence fence) {
         Tail tail = newest.entry();
         StoredEvent last = newest.events().get(newest.events().size() - 1);
         projections.requireReceived(last);
         String tailKey = Keys.chunk(stream, tail.first());
         Tail.Shared shared = tail.shared();
-        boolean marked = topic.map()
-                .commit(commit -> {
-                    commit.expectAbsent(Keys.chunk(stream, tail.number() + 1))
-                            .expect(Keys.deletion(stream), earlier.version())
-                            .put(Keys.deletion(stream), Deletion.encode(last));
-                    if (shared != null) {
-                        // Like the rewritten chunk of a stream, this defeats a command that was decided before.
-                        commit.expect(shared.cohort(), shared.cohortVersion())
-                                .expect(tailKey, tail.version())
-                                .put(tailKey, new CohortPointer(shared.cohort(), shared.member()).encode());
-                    }
-                    long added = earlier.version().isAbsent() ? DeletedStreams.markBytes(stream) : 0;
-                    Totals.resize(commit, added + erase(commit, List.of(newest), last.number()));
-                })
-                .isCommitted();
-        if (!marked && shared != null) {
+        CommitOutcome<byte[]> outcome = topic.map().commit(commit -> {
+            if (fence != null) {
+                Fencing.addTo(commit, fence.tokens());
+            }
+            commit.expectAbsent(Keys.chunk(stream, tail.number() + 1))
+                    .expect(Keys.deletion(stream), earlier.version())
+                    .put(Keys.deletion(stream), Deletion.encode(last));
+            if (shared != null) {
+                // Like the rewritten chunk of a stream, this defeats a command that was decided before.
+                commit.expect(shared.cohort(), shared.cohortVersion())
+                        .expect(tailKey, tail.version())
+                        .put(tailKey, new CohortPointer(shared.cohort(), shared.member()).encode());
+            }
+            long added = earlier.version().isAbsent() ? DeletedStreams.markBytes(stream) : 0;
+            Totals.resize(commit, added + erase(commit, List.of(newest), last.number()));
+        });
+        StaleTokenException stale = Fencing.failureOf(fence, outcome);
+        // An earlier call may have deleted the stream meanwhile, and the next attempt then finishes that deletion.
+        if (stale != null && Deletion.read(topic.map(), stream).equals(earlier)) {
+            throw stale;
+        }
+        if (!outcome.isCommitted() && shared != null) {
             // Appends to the other members could defeat every retry.
             var unused = topic.map()
                     .commitAsync(commit -> Cohort.seal(commit.expectExists(shared.cohort()), shared.cohort()));
         }
-        return marked;
+        return outcome.isCommitted();
     }
 
     private void finish(long version) {

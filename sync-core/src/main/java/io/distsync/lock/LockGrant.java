@@ -1,6 +1,7 @@
 package io.distsync.lock;
 
 import io.distsync.internal.queue.HoldHandle;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -34,6 +35,11 @@ public final class LockGrant implements AutoCloseable {
      */
     public FencingToken token() {
         return handle.token();
+    }
+
+    /** Returns the token under a name that belongs to this lock, for example to fence an append to an event store. */
+    public Fence fence() {
+        return handle.fence();
     }
 
     /**

@@ -4,9 +4,11 @@ import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
 import io.distsync.error.StaleTokenException;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.OwnershipRule.Ownership;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,11 +21,15 @@ import java.util.concurrent.CompletableFuture;
  */
 record Fences(String groupTopic, List<SyncMap<?>> maps) {
 
+    Fence of(int shard, Ownership ownership) {
+        return new Fence(Map.of(
+                groupTopic + "#generation", ownership.generation(),
+                groupTopic + "#" + shard, FencingToken.of(ownership.version())));
+    }
+
     <V> CommitBuilder<V> addTo(CommitBuilder<V> commit, int shard, Ownership ownership) {
-        return commit.fence(groupTopic + "#generation", ownership.generation().version())
-                .fence(
-                        groupTopic + "#" + shard,
-                        FencingToken.of(ownership.version()).version());
+        of(shard, ownership).tokens().forEach((name, token) -> commit.fence(name, token.version()));
+        return commit;
     }
 
     /** Raises the fences of at most {@link OwnershipRule#MAX_BATCH} shards, with one commit for each topic. */

@@ -5,6 +5,7 @@ import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.OwnershipRule.Ownership;
 import java.time.Duration;
@@ -121,6 +122,11 @@ final class LocalShard implements Shard {
     @Override
     public <V> CommitBuilder<V> fence(CommitBuilder<V> commit) {
         return host.fences().addTo(commit, index, ownership);
+    }
+
+    @Override
+    public Fence fence() {
+        return host.fences().of(index, ownership);
     }
 
     /** Calls the listener asynchronously, unless the shard stops first. */

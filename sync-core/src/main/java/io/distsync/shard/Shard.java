@@ -1,6 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import java.time.Duration;
 
@@ -49,4 +50,13 @@ public interface Shard {
      * @return the given builder
      */
     <V> CommitBuilder<V> fence(CommitBuilder<V> commit);
+
+    /**
+     * Returns the two tokens that {@link #fence(CommitBuilder)} checks, for example to fence an append to an event store.
+     *
+     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
+     */
+    default Fence fence() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
+    }
 }

@@ -78,7 +78,8 @@ public record ShardOptions(
 
     /**
      * Sets the topics in which a new owner raises its {@linkplain Shard#fence fences} before it starts. Any other topic
-     * accepts the previous owner's commits until the new owner's first commit. The default is no topic.
+     * accepts the previous owner's commits until the new owner's first commit. The default is no topic. For an event
+     * store, pass its {@code topic()}.
      */
     public ShardOptions withFencedTopics(Topic<?>... value) {
         return new ShardOptions(lease, stopTimeout, settleTime, restartDelay, weight, maxShards, List.of(value));

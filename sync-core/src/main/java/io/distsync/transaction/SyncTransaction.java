@@ -86,7 +86,8 @@ public interface SyncTransaction {
     <V> TransactionalMap<V> map(Topic<V> topic);
 
     /**
-     * Locks the event store and performs an {@link EventStore#append}.
+     * Locks the event store and performs an {@link EventStore#append}. A {@linkplain Expected#withFence fence} is checked
+     * immediately, and a rollback leaves it unchanged.
      *
      * @throws io.distsync.event.WrongVersionException if the stream does not meet the expectation
      */

@@ -20,6 +20,15 @@ public abstract class EventStoreConformance {
     }
 
     @Nested
+    @Tag("fenced-appends")
+    class Fences extends FencedAppendConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
     class Reads extends EventReadConformance {
         @Override
         protected ServiceFixture createFixture() throws Exception {

@@ -2,6 +2,7 @@ package io.distsync.internal.queue;
 
 import io.distsync.internal.concurrent.HelpingWaiter;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -28,6 +29,11 @@ public final class HoldHandle {
 
     public FencingToken token() {
         return hold.token();
+    }
+
+    /** Returns the token under the name of its topic, which no other source of tokens has. */
+    public Fence fence() {
+        return Fence.of(hold.queue().map().topic().name(), token());
     }
 
     public boolean isValid() {
