@@ -17,6 +17,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -137,6 +138,11 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
         @Override
         public Optional<CacheStore> openCacheStore() {
             return backend.openCacheStore();
+        }
+
+        @Override
+        public CompletionStage<Optional<Instant>> readClock() {
+            return backend.readClock();
         }
 
         @Override

@@ -85,8 +85,12 @@ public interface SyncBackend extends AutoCloseable {
     }
 
     /**
-     * Reads the wall clock of the store. Jobs compare the clock of their node with it. The result is empty if the store has
-     * no clock apart from that of this process. By default, this method asks the backend that {@link #unwrap} returns.
+     * Reads the wall clock of the store. Jobs compare the clock of their node with it. The reading is taken between this
+     * call and the completion of the stage. The result is empty if the store has no clock apart from that of this process,
+     * or does not report it. If the store is unreachable, the stage fails as not applied within a bounded time.
+     *
+     * <p>A backend that wraps another one should forward this method. By default, it asks the backend that {@link #unwrap}
+     * returns, which skips any wrapper in between.
      */
     default CompletionStage<Optional<Instant>> readClock() {
         SyncBackend store = unwrap();

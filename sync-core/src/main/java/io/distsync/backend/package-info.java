@@ -87,6 +87,9 @@
  * <p>A store that may have lost commits, for example in a failover, continues in a higher epoch. Versions then keep
  * increasing, and subscribers detect the lost commits by their links.
  *
+ * <p>A store with its own wall clock reports it through {@link SyncBackend#readClock()}, so that a node with a wrong clock
+ * runs no jobs.
+ *
  * <h2>Failures</h2>
  *
  * <p>A backend makes one attempt per call and leaves retries to the caller. A conflict is a result, not a failure. The

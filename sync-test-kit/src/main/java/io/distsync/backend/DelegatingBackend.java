@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,11 @@ public class DelegatingBackend implements SyncBackend {
     @Override
     public Optional<CacheStore> openCacheStore() {
         return backend.openCacheStore();
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return backend.readClock();
     }
 
     @Override

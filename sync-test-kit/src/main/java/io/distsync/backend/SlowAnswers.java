@@ -1,8 +1,10 @@
 package io.distsync.backend;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,11 @@ public final class SlowAnswers extends DelegatingBackend {
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         return delayed(super.keepAlive(leases));
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return delayed(super.readClock());
     }
 
     private <A> CompletionStage<A> delayed(CompletionStage<A> reply) {

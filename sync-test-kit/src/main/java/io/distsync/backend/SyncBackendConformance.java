@@ -78,6 +78,10 @@ public abstract class SyncBackendConformance {
     class Connections extends ConnectionCases {}
 
     @Nested
+    @DisplayName("The store's clock")
+    class StoreClock extends ClockCases {}
+
+    @Nested
     @DisplayName("Damaged stores")
     class Damage extends DamageCases {}
 

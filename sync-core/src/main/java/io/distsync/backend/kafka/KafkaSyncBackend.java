@@ -20,6 +20,7 @@ import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -180,6 +181,12 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         return store.keepAlive(leases);
+    }
+
+    /** Reads the clock of the Redis of this backend. */
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return store.readClock();
     }
 
     @Override

@@ -104,6 +104,18 @@ final class Failures {
                         "no valid reply from Redis for topic '" + topic + "': " + cause.getMessage(), cause);
     }
 
+    /** Translates the failure of a read of the server's clock. */
+    static RuntimeException ofClock(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        if (cause instanceof NotAppliedException known) {
+            return known;
+        }
+        String message = "the read of the clock of Redis failed: " + cause.getMessage();
+        return isErrorReply(cause) && PERMANENT.contains(code(cause))
+                ? new RejectedException(message, cause)
+                : new BackendUnavailableException(message, cause);
+    }
+
     /** Translates the failure of a cache request. */
     static RuntimeException ofCache(String cache, Throwable failure) {
         Throwable cause = unwrap(failure);

@@ -21,6 +21,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private final Topology topology;
     private final TopicScripts scripts;
     private final LeaseRenewals renewals;
+    private final ServerClock clock;
     private final @Nullable Outbox outbox;
     private final DueSlots dueSlots;
     private final Runnable closeClient;
@@ -106,6 +108,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         TopicRouter router = new TopicRouter(topology, names, this::isClosed);
         scripts = new TopicScripts(router, names);
         renewals = new LeaseRenewals(router, names);
+        clock = new ServerClock(topology, names);
         outbox =
                 builder.broadcaster == null ? null : new Outbox(topology, names, feeds, builder.broadcaster, scheduler);
         dueSlots = new DueSlots(topology, names, builder.sweep);
@@ -271,6 +274,11 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     @Override
     protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
         return renewals.renew(leases);
+    }
+
+    @Override
+    protected CompletionStage<Optional<Instant>> doReadClock() {
+        return clock.read().thenApply(Optional::of);
     }
 
     /** Returns a store on the servers of this backend. It opens one more connection to each server. */

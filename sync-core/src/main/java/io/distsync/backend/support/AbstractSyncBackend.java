@@ -21,8 +21,10 @@ import io.distsync.error.SyncException;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +79,11 @@ public abstract class AbstractSyncBackend implements SyncBackend {
 
     /** Releases the resources of the backend. This method runs once, after the followers are closed, and may block. */
     protected abstract void doClose();
+
+    /** Implements {@link #readClock}. A backend whose store has its own clock overrides this method. */
+    protected CompletionStage<Optional<Instant>> doReadClock() {
+        return SyncBackend.super.readClock();
+    }
 
     /**
      * Starts a read that a follower needs. By default, the read starts immediately. A backend can queue these reads, so
@@ -144,6 +151,11 @@ public abstract class AbstractSyncBackend implements SyncBackend {
             requireNonNull(lease.id(), "id");
         }
         return callIfOpen(() -> doKeepAlive(all));
+    }
+
+    @Override
+    public final CompletionStage<Optional<Instant>> readClock() {
+        return callIfOpen(this::doReadClock);
     }
 
     @Override

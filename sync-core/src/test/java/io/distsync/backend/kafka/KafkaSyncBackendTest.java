@@ -20,6 +20,7 @@ import io.distsync.time.TimeSource;
 import io.distsync.time.VirtualTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +34,21 @@ import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests the records that the Kafka backend sends, and its behaviour when the broker fails. */
 @ServerTest
 @FullBuildTest
 class KafkaSyncBackendTest extends KafkaBackendTestBase {
+
+    @Test
+    @DisplayName("B61: the backend reads the clock of its Redis")
+    void clockIsThatOfRedis() {
+        Instant before = Instant.now();
+
+        assertThat(answer(backend.readClock()).orElseThrow()).isBetween(before, Instant.now());
+    }
 
     // --- records -----------------------------------------------------------------------------------------------------
 

@@ -15,11 +15,15 @@ import io.distsync.error.RejectedException;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +54,19 @@ class RedisAclTest extends DurableRedisTestCase {
     void userWithPermissionsForThePrefixIsServed() {
         assertThat(commitAs("~shop:*", "&shop:*", "+@all", "-@admin", "-@dangerous", "+info"))
                 .isInstanceOf(Committed.class);
+    }
+
+    /** Uses the ACL rule from the manual. */
+    @Test
+    @DisplayName("B61: a user with permissions for the prefix reads the server's clock and creates no key")
+    void userWithPermissionsForThePrefixReadsTheClock() {
+        Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+
+        Optional<Instant> reading = as(
+                other -> answer(other.readClock()), "~shop:*", "&shop:*", "+@all", "-@admin", "-@dangerous", "+info");
+
+        assertThat(reading.orElseThrow()).isBetween(before, Instant.now());
+        assertThat(server.call("DBSIZE")).isEqualTo(0L);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisCluster;
@@ -30,8 +31,10 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -94,6 +97,29 @@ class RedisClusterTest {
             assertThat(recorder.resets()).isZero();
             Committed live = add(backend, topic, 3, after.head());
             await().atMost(BOUND).until(() -> live.head().equals(recorder.position()));
+        }
+    }
+
+    @Test
+    @DisplayName("B61: the clock is readable while any one primary is down")
+    void clockIsReadableWithoutAnyOnePrimary() {
+        try (SyncBackend backend = open()) {
+            await().atMost(BOUND).until(() -> backend.info().unreachableSince() == null);
+            for (RedisServer primary : cluster.masters()) {
+                primary.kill();
+                try {
+                    Instant before = Instant.now();
+                    Optional<Instant> reading = await().atMost(BOUND)
+                            .ignoreExceptionsInstanceOf(BackendUnavailableException.class)
+                            .until(() -> answer(backend.readClock()), result -> true);
+
+                    assertThat(reading.orElseThrow()).isBetween(before, Instant.now());
+                } finally {
+                    primary.start();
+                }
+            }
+            // The other tests need a cluster that accepts writes.
+            IntStream.range(0, 30).forEach(i -> add(backend, "clock-" + i, 1, Version.ABSENT));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -60,6 +61,7 @@ class RedisSentinelTest {
                 await().atMost(BOUND).until(recorder::isCurrent);
                 assertThat(recorder.resets()).isZero();
                 assertThat(recorder.changes()).hasSizeBetween(1, 2);
+                assertThat(answer(backend.readClock())).isPresent();
             }
         }
     }

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,9 @@ interface Dialect {
      * @param secondLook the time between finding a topic idle and dropping it
      */
     Sweep sweep(Connection connection, Duration secondLook, Locking locking) throws SQLException;
+
+    /** Returns the wall clock of the server. Needs no tables. */
+    Instant readClock(Connection connection) throws SQLException;
 
     /** Returns the operations on the table of cache invalidations. */
     EvictionTable evictions();

@@ -23,10 +23,12 @@ import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -222,6 +224,14 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
         return renewer.renew(leases);
+    }
+
+    @Override
+    protected CompletionStage<Optional<Instant>> doReadClock() {
+        return workers.submit(
+                "the read of the database's clock",
+                Workers.Effect.NONE,
+                (dialect, connection) -> Optional.of(dialect.readClock(connection)));
     }
 
     @Override

@@ -17,6 +17,8 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,6 +52,8 @@ final class PostgresDialect implements Dialect {
 
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
+
+    private static final String READ_CLOCK = "SELECT (date_part('epoch', clock_timestamp()) * 1000000)::bigint";
 
     interface Binder {
         void bind(PostgresArguments arguments) throws SQLException;
@@ -219,6 +223,14 @@ final class PostgresDialect implements Dialect {
                 false,
                 arguments -> arguments.integer(MAX_SWEEP).millis(secondLook).millis(locking.timeout()),
                 PostgresReplies::sweep);
+    }
+
+    @Override
+    public Instant readClock(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = only(statement.executeQuery(READ_CLOCK))) {
+            return Instant.EPOCH.plus(row.getLong(1), ChronoUnit.MICROS);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -128,6 +129,7 @@ class PgBouncerTest {
             for (int i = 1; i <= CALLS; i++) {
                 assertThat(writer.optimisticUpdate(COUNT, count -> count + 1).value())
                         .isEqualTo(i);
+                assertThat(answer(writing.readClock())).isPresent();
             }
 
             await().atMost(PATIENCE).until(() -> view.get() == CALLS);

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -19,8 +20,10 @@ import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +38,20 @@ class PostgresSettingsTest {
     private final PostgresServer server = PostgresServer.shared();
     private final String database = server.createDatabase();
     private final String user = database + "_user";
+
+    @Test
+    @DisplayName("B61: the clock is that of the server")
+    void clockIsThatOfTheServer() {
+        server.execute(database, """
+                CREATE FUNCTION public.clock_timestamp() RETURNS timestamptz LANGUAGE sql
+                    AS $$ SELECT timestamptz '2040-02-03 04:05:06.789+09' $$;
+                ALTER DATABASE %s SET search_path = public, pg_catalog""".formatted(database));
+
+        try (JdbcSyncBackend backend =
+                builder("postgres", "preferQueryMode=simple").build()) {
+            assertThat(answer(backend.readClock())).contains(Instant.parse("2040-02-02T19:05:06.789Z"));
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(

@@ -15,6 +15,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,11 @@ final class DefaultModeBackend implements SyncBackend {
     @Override
     public Optional<CacheStore> openCacheStore() {
         return backend.openCacheStore();
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return backend.readClock();
     }
 
     @Override

@@ -189,6 +189,12 @@ final class CircuitBreakerBackend implements SyncBackend {
         return backend.openCacheStore();
     }
 
+    /** Bypasses the breaker, because the read is rare and has no topic that a probe could read. */
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return backend.readClock();
+    }
+
     @Override
     public SyncBackend unwrap() {
         return backend.unwrap();

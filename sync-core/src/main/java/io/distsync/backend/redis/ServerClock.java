@@ -1,0 +1,54 @@
+package io.distsync.backend.redis;
+
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.cluster.SlotHash;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/** Reads the wall clock of a primary. On a cluster, it asks the connected primary with the lowest slot. */
+final class ServerClock {
+
+    /**
+     * Some managed servers permit {@code TIME} only in scripts. The handshake has checked that this user may run it there.
+     * The script names no key, so a slot migration does not affect it.
+     */
+    private static final String SCRIPT = "return redis.call('TIME')";
+
+    private final Topology topology;
+    private final Names names;
+
+    ServerClock(Topology topology, Names names) {
+        this.topology = topology;
+        this.names = names;
+    }
+
+    CompletionStage<Instant> read() {
+        return topology.on(slot(), ServerClock::readFrom)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofClock(failure)));
+    }
+
+    private int slot() {
+        int slots = names.isCluster() ? SlotHash.SLOT_COUNT : 1;
+        return IntStream.range(0, slots).filter(this::isConnected).findFirst().orElse(0);
+    }
+
+    private boolean isConnected(int slot) {
+        Server server = topology.at(slot);
+        return server != null && server.isConnected();
+    }
+
+    private static CompletionStage<Instant> readFrom(Server server) {
+        return server.call(commands -> commands.<List<byte[]>>eval(SCRIPT, ScriptOutputType.MULTI))
+                .thenApply(time ->
+                        Instant.ofEpochSecond(number(time.get(0))).plus(number(time.get(1)), ChronoUnit.MICROS));
+    }
+
+    private static long number(byte[] digits) {
+        return Long.parseLong(new String(digits, StandardCharsets.US_ASCII));
+    }
+}
