@@ -7,6 +7,8 @@ import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.message.Text;
@@ -87,7 +89,9 @@ final class JobCommands {
      * node starts a slot whose memory is gone, even if this call fails half way.
      */
     void delete(String name) {
-        requireNoAttempt(name);
+        if (hasAttempt(name)) {
+            throw running(name);
+        }
         long now = context.clock().stamp();
         AtomicReference<Definition> before = new AtomicReference<>();
         update(name, stored -> {
@@ -95,11 +99,19 @@ final class JobCommands {
             return new Definition(stored.schedule(), now, now, true, 0);
         });
         try {
-            requireNoAttempt(name);
-        } catch (RejectedException e) {
+            if (!hasAttempt(name)) {
+                deleteEntries(name);
+                return;
+            }
             update(name, paused -> Objects.requireNonNull(before.get()));
-            throw e;
+        } catch (NotAppliedException e) {
+            throw new OutcomeUnknownException(
+                    "job '" + Text.quote(name) + "' is paused and may be partly deleted; delete it again", e);
         }
+        throw running(name);
+    }
+
+    private void deleteEntries(String name) {
         List<String> keys = Stream.of(
                         entries(Slot.HISTORY, name, Slot::ofHistoryKey),
                         entries(Slot.STATE, name, key -> Slot.parse(Slot.STATE, key)))
@@ -114,11 +126,13 @@ final class JobCommands {
         await(whenViewHas(head));
     }
 
-    private void requireNoAttempt(String name) {
-        if (!entries(Slot.LEASE, name, key -> Slot.parse(Slot.LEASE, key)).isEmpty()) {
-            throw new RejectedException(
-                    "job '" + Text.quote(name) + "' is running; pause it, and delete it when the run has ended");
-        }
+    private boolean hasAttempt(String name) {
+        return !entries(Slot.LEASE, name, key -> Slot.parse(Slot.LEASE, key)).isEmpty();
+    }
+
+    private static RejectedException running(String name) {
+        return new RejectedException(
+                "job '" + Text.quote(name) + "' is running; pause it, and delete it when the run has ended");
     }
 
     private List<MapEntry<StoredJobEntry>> entries(String kind, String name, Function<String, Slot> slotOfKey) {

@@ -169,8 +169,8 @@ public final class SyncJobs implements AutoCloseable {
     }
 
     /**
-     * Deletes the memory and the history of a job. A node that has scheduled the job starts it again as a new one. If the call
-     * fails, the job may stay paused until the call is repeated.
+     * Deletes the memory and the history of a job. A node that has scheduled the job starts it again as a new one. After an
+     * unknown outcome, the job may stay paused until the call is repeated.
      *
      * @throws UnknownJobException if no node has stored the job
      * @throws io.distsync.error.RejectedException if an attempt is running
