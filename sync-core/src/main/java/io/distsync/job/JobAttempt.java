@@ -5,6 +5,7 @@ import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.FinishableRun;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.job.JobRule.Facts;
@@ -120,12 +121,21 @@ final class JobAttempt implements JobRun, FinishableRun {
                     .on(log)
                     .setCause(failure)
                     .log("The task of {} for {} has thrown an exception", slot, due());
+            report(failure);
         }
         Ending result = started ? ending : null;
         context.mailbox().post(() -> {
             record(result);
             returned.complete(null);
         });
+    }
+
+    private void report(Throwable failure) {
+        try {
+            context.metrics().taskFailed(this, failure);
+        } catch (RuntimeException e) {
+            Callbacks.logFailure(e);
+        }
     }
 
     private synchronized boolean enter() {

@@ -313,7 +313,7 @@ final class JobDriver implements JobView.Observer {
 
     private CompletableFuture<?> register(LocalJob job, long now) {
         StoredJob stored = view.job(job.name());
-        long since = now - TimeUnit.NANOSECONDS.toMillis(nanos() - job.knownSinceNanos());
+        long since = context.clock().before(now, nanos() - job.knownSinceNanos());
         long formerNextDue = stored.definition() == null ? NEVER : stored.nextDue();
         Definition definition = job.rule().define(stored.definition(), formerNextDue, since);
         String key = Slot.DEFINITION + job.name();

@@ -12,4 +12,7 @@ public interface JobMetrics {
      * noticed. The method must be fast, and must neither block nor call {@link SyncJobs}.
      */
     void recorded(JobRecord record);
+
+    /** Receives the exception of a task on the task's thread, before the attempt is {@linkplain #recorded recorded}. */
+    default void taskFailed(JobRun run, Throwable failure) {}
 }

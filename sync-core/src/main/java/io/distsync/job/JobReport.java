@@ -85,6 +85,7 @@ final class JobReport {
                     run.attempt(),
                     run.node(),
                     Instant.ofEpochMilli(run.time()),
+                    Duration.ofMillis(Math.max(0, clock.stamp() - run.time())),
                     FencingToken.of(stored.state(slot).version())));
         }
     }

@@ -51,7 +51,14 @@ public record JobStatus(
      * An attempt that holds its lease.
      *
      * @param shard the index of the shard, or {@code null} if the job has no shards
+     * @param elapsed the time since the start, by the clock of the store if the store has one
      */
     public record Running(
-            @Nullable Integer shard, Instant due, int attempt, String node, Instant started, FencingToken token) {}
+            @Nullable Integer shard,
+            Instant due,
+            int attempt,
+            String node,
+            Instant started,
+            Duration elapsed,
+            FencingToken token) {}
 }

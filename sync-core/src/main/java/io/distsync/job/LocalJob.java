@@ -125,7 +125,7 @@ final class LocalJob {
                     .setCause(failure)
                     .log("Cannot compute the next due time of job '{}'", Text.printable(name));
         }
-        problem = "the schedule has failed: " + failure;
+        problem = "the schedule has failed: " + failure.getClass().getName();
     }
 
     long firstTime() {
