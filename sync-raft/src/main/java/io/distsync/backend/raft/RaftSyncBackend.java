@@ -18,10 +18,13 @@ import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  *         .members(Map.of("a", "localhost:7001", "b", "localhost:7002", "c", "localhost:7003"))
  *         .build();
  * }</pre>
+ *
+ * <p>This class only delegates. It exceeds 400 lines because it contains its public {@link Builder}.
  */
 public final class RaftSyncBackend implements SyncBackend {
 
@@ -97,6 +102,15 @@ public final class RaftSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         return client.keepAlive(leases);
+    }
+
+    /**
+     * Reads the median of the wall clocks of the voters. The read fails if no majority replies, or if the replies leave the
+     * median uncertain by more than a minute. The result is empty while too many voters run a release that reports no clock.
+     */
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return client.readClock();
     }
 
     @Override
@@ -172,6 +186,7 @@ public final class RaftSyncBackend implements SyncBackend {
         private long quotaBytes = Runtime.getRuntime().maxMemory() / 2;
         private long discardLogFrom = -1;
         private TimeSource time = TimeSource.system();
+        private Clock wallClock = ClockPoll.SYSTEM_CLOCK;
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -325,6 +340,12 @@ public final class RaftSyncBackend implements SyncBackend {
             return this;
         }
 
+        /** Sets the clock that this member reports to {@link #readClock}. Tests use it to give a member a wrong clock. */
+        Builder wallClock(Clock value) {
+            wallClock = value;
+            return this;
+        }
+
         /**
          * Starts the member. The only member of a cluster is ready on return. Other members do not wait for a majority;
          * see {@link RaftStatus#ready()}.
@@ -351,7 +372,8 @@ public final class RaftSyncBackend implements SyncBackend {
                     maxPayloadBytes,
                     quotaBytes,
                     discardLogFrom,
-                    time));
+                    time,
+                    wallClock));
         }
 
         private Address ownAddress() {

@@ -10,6 +10,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,12 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         return outage != null
                 ? unavailable(outage)
                 : reads.start(result -> loop.execute(() -> barrier.submit(deadline, result)));
+    }
+
+    /** Catches up first, because a member that is starting or was removed does not know the current voters. */
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return current().thenCompose(upToDate -> router.readClock());
     }
 
     private long deadlineNanos() {

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,15 @@ sealed interface Reply {
     record Greeting(Identity identity, List<String> voters, int format, boolean hasMajority, Lineage lineage)
             implements Reply {}
 
-    /** A member's current term, and the latest digest of its state. */
-    record Term(long term, @Nullable StateDigest digest) implements Reply {}
+    /**
+     * A member's current term, and the latest digest of its state.
+     *
+     * @param clock the member's wall clock, which earlier releases omit
+     */
+    record Term(
+            long term,
+            @Nullable StateDigest digest,
+            @Nullable Instant clock) implements Reply {}
 
     /** A log index that covers every write completed before the request, and the leader's log time. */
     record ReadPoint(long index, long logMillis) implements Reply {}
@@ -45,6 +53,7 @@ sealed interface Reply {
             out.number('P').number(point.index()).number(point.logMillis());
         } else if (this instanceof Term term) {
             out.number('T').number(term.term()).optional(term.digest(), digest -> digest.write(out));
+            out.optional(term.clock(), clock -> out.number(clock.toEpochMilli()));
         } else if (this instanceof Greeting greeting) {
             greeting.identity().write(out.number('G'));
             out.list(greeting.voters(), out::text).number(greeting.format()).flag(greeting.hasMajority());
@@ -61,7 +70,11 @@ sealed interface Reply {
         return switch (tag) {
             case 'D' -> new Done();
             case 'P' -> new ReadPoint(in.number(), in.number());
-            case 'T' -> new Term(in.number(), in.hasMore() ? in.optional(() -> StateDigest.read(in)) : null);
+            case 'T' ->
+                new Term(
+                        in.number(),
+                        in.hasMore() ? in.optional(() -> StateDigest.read(in)) : null,
+                        in.hasMore() ? in.optional(() -> Instant.ofEpochMilli(in.number())) : null);
             case 'G' ->
                 new Greeting(
                         Identity.read(in),

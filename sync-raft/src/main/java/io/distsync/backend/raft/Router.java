@@ -2,7 +2,11 @@ package io.distsync.backend.raft;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.distsync.error.BackendUnavailableException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -111,8 +115,7 @@ final class Router implements LeaderLink {
             return completedFuture(new Reply.Unavailable("member " + envelope.addressee() + " is not running"));
         }
         if (request instanceof Request.Term) {
-            return completedFuture(
-                    new Reply.Term(current.term(), current.machine().digest()));
+            return completedFuture(termOf(current));
         }
         // A joining node does not know the leader, which may even be missing from its settings.
         return request instanceof Request.Join ? send(request) : serveAsLeader(request);
@@ -130,6 +133,26 @@ final class Router implements LeaderLink {
         return request instanceof Request.ReadIndex read
                 ? active.get().readPoint(read)
                 : changes.handle(current, request);
+    }
+
+    private Reply.Term termOf(RunningGroup current) {
+        return new Reply.Term(
+                current.term(), current.machine().digest(), settings.wallClock().instant());
+    }
+
+    /** Reads the wall clock that a majority of the voters vouches for. */
+    CompletionStage<Optional<Instant>> readClock() {
+        RunningGroup current = group;
+        List<Peer> voters = current == null ? List.of() : current.membership().voters();
+        if (current == null || voters.isEmpty()) {
+            return failedFuture(
+                    new BackendUnavailableException("Raft member '" + settings.name() + "' knows no voters"));
+        }
+        return ClockPoll.take(
+                voters,
+                voter -> voter.id().equals(current.self().id())
+                        ? completedFuture(termOf(current))
+                        : transport.call(voter, new Request.Term()));
     }
 
     Reply.Greeting greeting() {

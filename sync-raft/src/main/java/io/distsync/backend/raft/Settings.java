@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import io.distsync.time.TimeSource;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the address at which the other members reach this member
  * @param discardLogFrom the index of the damaged entry from which the member may discard its log, or -1
+ * @param wallClock the clock that this member reports to a {@link ClockPoll}; it has no effect on the state
  */
 record Settings(
         Path directory,
@@ -29,7 +31,8 @@ record Settings(
         int maxPayloadBytes,
         long quotaBytes,
         long discardLogFrom,
-        TimeSource time) {
+        TimeSource time,
+        Clock wallClock) {
 
     static final int MAX_PAYLOAD_BYTES = 8 << 20;
 

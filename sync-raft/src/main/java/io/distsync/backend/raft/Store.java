@@ -2,7 +2,9 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The replicated state as a {@link StoreClient} uses it. All methods are thread-safe and do not block. */
@@ -27,6 +29,9 @@ interface Store {
 
     /** Completes with a state that contains every write that completed before this call. */
     CompletionStage<ReadBarrier.Current> current();
+
+    /** Reads the wall clock that a majority of the voters vouches for; see {@link ClockRule}. */
+    CompletionStage<Optional<Instant>> readClock();
 
     /** Attaches a feed, which then receives the connection state unless the member is still starting. */
     void attach(Feed feed);

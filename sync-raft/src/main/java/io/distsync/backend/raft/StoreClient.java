@@ -15,6 +15,7 @@ import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.ratis.util.JavaUtils;
 
-/** Implements the five operations of the SPI on a {@link Store}. Thread-safe. Closing it leaves the store running. */
+/** Implements the operations of the SPI on a {@link Store}. Thread-safe. Closing it leaves the store running. */
 final class StoreClient extends AbstractSyncBackend {
 
     /** Keeps a renewal with the longest keys below the size limit of a command. */
@@ -82,6 +83,11 @@ final class StoreClient extends AbstractSyncBackend {
                     .exceptionallyCompose(failure ->
                             failedFuture(new OutcomeUnknownException("only some of the leases were renewed", failure)));
         });
+    }
+
+    @Override
+    protected CompletionStage<Optional<Instant>> doReadClock() {
+        return isolate(store.readClock());
     }
 
     @Override

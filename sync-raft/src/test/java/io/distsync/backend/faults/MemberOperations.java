@@ -6,7 +6,9 @@ import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.StateHash;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The calls that a test makes on a {@link RaftMemberProcess}. Arguments and results travel as JSON. */
 interface MemberOperations {
@@ -44,6 +46,10 @@ interface MemberOperations {
 
     /** Moves the member's monotonic clock forward. */
     void advanceClock(Duration step);
+
+    /** Returns the clock of the store, or {@code null} if the store reports none. */
+    @Nullable
+    Instant readClock();
 
     void addMember(String name, String address);
 

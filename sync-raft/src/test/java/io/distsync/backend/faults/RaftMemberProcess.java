@@ -25,6 +25,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -200,6 +202,11 @@ public final class RaftMemberProcess implements MemberOperations {
     @Override
     public void advanceClock(Duration step) {
         time.offsetNanos.addAndGet(step.toNanos());
+    }
+
+    @Override
+    public @Nullable Instant readClock() {
+        return backend.readClock().toCompletableFuture().join().orElse(null);
     }
 
     @Override

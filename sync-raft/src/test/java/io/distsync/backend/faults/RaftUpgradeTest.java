@@ -68,8 +68,14 @@ class RaftUpgradeTest {
 
             cluster.restart("a", NEW);
             awaitWritesLedBy(old, workload);
+            assertThat(cluster.on("a").readClock())
+                    .as("clock of one upgraded voter")
+                    .isNull();
             cluster.restart("b", NEW);
             awaitWritesLedBy(NEW, workload);
+            assertThat(cluster.on("a").readClock())
+                    .as("clock of two upgraded voters")
+                    .isNotNull();
             WrittenSample during = WrittenSample.write(cluster.on("b"), "during");
             during.assertWholeOn(cluster.on("c"));
             cluster.restart("c", NEW);

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -81,6 +82,11 @@ final class FaultyStore implements Store, Store.Feed {
     @Override
     public CompletionStage<ReadBarrier.Current> current() {
         return cutSince == null ? member.current() : failedFuture(new BackendUnavailableException("injected outage"));
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return cutSince == null ? member.readClock() : failedFuture(new BackendUnavailableException("injected outage"));
     }
 
     @Override

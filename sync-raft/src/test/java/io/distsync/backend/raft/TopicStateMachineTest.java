@@ -60,7 +60,8 @@ class TopicStateMachineTest implements TopicStateMachine.Observer {
                 1,
                 1,
                 -1,
-                TimeSource.system());
+                TimeSource.system(),
+                ClockPoll.SYSTEM_CLOCK);
     }
 
     @Override
