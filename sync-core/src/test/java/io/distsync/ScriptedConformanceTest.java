@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Elections.class,
     SyncTestKit.Registry.class,
     SyncTestKit.Events.class,
-    SyncTestKit.Shards.class
+    SyncTestKit.Shards.class,
+    SyncTestKit.Jobs.class
 })
 class ScriptedConformanceTest extends SyncTestKit {
 

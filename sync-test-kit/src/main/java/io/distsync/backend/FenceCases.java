@@ -53,6 +53,25 @@ abstract class FenceCases {
     }
 
     @Test
+    @DisplayName("B4: two fence checks of one name both see the fence before the commit, and the higher token stays")
+    void twoChecksOfOneFence(TopicUnderTest topic) {
+        Check low = Check.fence("lock", FIRST);
+        Check high = Check.fence("lock", NEXT_EPOCH);
+        topic.committed(List.of(Check.fence("lock", SECOND)), put("a"));
+
+        assertThat(topic.conflict(List.of(low, high), put("b")).failed())
+                .containsExactly(new FailedCheck(low, null, SECOND));
+
+        topic.committed(List.of(Check.fence("lock", SECOND), high), put("a"));
+        topic.committed(List.of(Check.fence("reversed", NEXT_EPOCH), Check.fence("reversed", FIRST)), put("a"));
+        for (String name : List.of("lock", "reversed")) {
+            Check stale = Check.fence(name, SECOND);
+            assertThat(topic.conflict(List.of(stale), put("b")).failed())
+                    .containsExactly(new FailedCheck(stale, null, NEXT_EPOCH));
+        }
+    }
+
+    @Test
     @DisplayName("S31: a commit without mutations raises a fence and uses no revision")
     void commitWithoutMutationsRaisesTheFence(TopicUnderTest topic) {
         Version head = topic.put("a", "before");

@@ -9,6 +9,7 @@ import io.distsync.config.ConfigConformance;
 import io.distsync.counter.CounterConformance;
 import io.distsync.election.ElectionConformance;
 import io.distsync.event.EventStoreConformance;
+import io.distsync.job.JobConformance;
 import io.distsync.lock.LockConformance;
 import io.distsync.registry.RegistryConformance;
 import io.distsync.semaphore.SemaphoreConformance;
@@ -139,6 +140,15 @@ public abstract class SyncTestKit {
     /** The suite of shards, with the tag {@code shards}. */
     @Nested
     public class Shards extends ShardConformance {
+        @Override
+        protected ServiceFixture createStore() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of jobs, with the tag {@code jobs}. */
+    @Nested
+    public class Jobs extends JobConformance {
         @Override
         protected ServiceFixture createStore() {
             return serviceFixture();

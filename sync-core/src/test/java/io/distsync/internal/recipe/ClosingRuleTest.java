@@ -77,11 +77,11 @@ class ClosingRuleTest {
         assertThat(waitedAndInterrupted).succeedsWithin(BOUND).isEqualTo(true);
     }
 
-    /** A hand-over gives the store five seconds, so only one method of each such recipe is checked. */
+    /** A hand-over gives the store five seconds, so only one method of each such recipe is checked. The suite of jobs checks theirs in virtual time. */
     @ParameterizedTest
     @EnumSource(
             mode = EXCLUDE,
-            names = {"CANDIDACY", "SHARD_GROUP"})
+            names = {"CANDIDACY", "SHARD_GROUP", "JOBS"})
     void closeDoesNotWaitForACallbackThatOutlastsTheGrace(ListeningRecipe recipe) throws Exception {
         Runnable close = openWithBlockedCallback(recipe, Duration.ofMillis(100));
 
@@ -94,7 +94,7 @@ class ClosingRuleTest {
     @ParameterizedTest
     @EnumSource(
             mode = EXCLUDE,
-            names = {"CANDIDACY", "ELECTIONS", "PROJECTION", "SHARD_GROUP", "SHARDS"})
+            names = {"CANDIDACY", "ELECTIONS", "PROJECTION", "SHARD_GROUP", "SHARDS", "JOBS"})
     void callbackThatOutlastsTheGraceIsLogged(ListeningRecipe recipe) {
         Runnable close = openWithBlockedCallback(recipe, Duration.ofMillis(1));
         Logger log = (Logger) LoggerFactory.getLogger("io.distsync");

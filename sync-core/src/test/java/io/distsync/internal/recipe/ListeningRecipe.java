@@ -19,6 +19,8 @@ import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
 import io.distsync.event.MemoryReadModel;
 import io.distsync.event.Projection;
+import io.distsync.job.JobSchedule;
+import io.distsync.job.SyncJobs;
 import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
@@ -49,7 +51,8 @@ enum ListeningRecipe {
     CANDIDACY,
     ELECTIONS,
     SHARD_GROUP,
-    SHARDS;
+    SHARDS,
+    JOBS;
 
     private static final ServiceInstance INSTANCE = ServiceInstance.of("orders", "127.0.0.1", 8080);
 
@@ -75,6 +78,7 @@ enum ListeningRecipe {
             case ELECTION_VIEW -> electionView(service, callback);
             case CANDIDACY, ELECTIONS -> candidacy(service, callback);
             case SHARD_GROUP, SHARDS -> shardGroup(service, callback);
+            case JOBS -> jobs(service, callback);
         };
     }
 
@@ -187,6 +191,13 @@ enum ListeningRecipe {
             }
         });
         return new Opened(this == SHARDS ? shards::close : group::close, () -> {}, List.of(shards));
+    }
+
+    /** For jobs, the stop timeout takes the place of the shutdown grace. */
+    private static Opened jobs(SyncService service, Runnable callback) {
+        SyncJobs jobs = SyncJobs.builder(service).stopTimeout(service.shutdownGrace()).build();
+        jobs.schedule("report", JobSchedule.fixedRate(Duration.ofHours(1)), run -> callback.run());
+        return new Opened(jobs::close, () -> jobs.trigger("report"), List.of(jobs));
     }
 
     private static void awaitUntil(Callable<Boolean> condition) {
