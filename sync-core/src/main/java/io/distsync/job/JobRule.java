@@ -60,8 +60,9 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     long nextDue(long since, Progress progress) {
         return switch (schedule.kind()) {
             case CALENDAR -> schedule.after(Math.max(since, progress.due()), 0);
-            case RATE -> progress.due() == 0 ? since : progress.due() + schedule.periodMillis();
-            case DELAY -> progress.ended() == 0 ? since : progress.ended() + schedule.periodMillis();
+            case RATE ->
+                progress.due() == 0 ? since : schedule.after(Math.max(since - 1, progress.due()), progress.due());
+            case DELAY -> progress.ended() == 0 ? since : Math.max(since, progress.ended() + schedule.periodMillis());
         };
     }
 
