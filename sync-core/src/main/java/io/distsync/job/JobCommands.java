@@ -6,6 +6,7 @@ import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
@@ -17,12 +18,14 @@ import io.distsync.job.SlotWriter.Context;
 import io.distsync.job.StoredJobEntry.Definition;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -68,6 +71,38 @@ final class JobCommands {
         }
     }
 
+    /** Requests a manual run, and returns its due time. */
+    Instant trigger(String name) {
+        long now = storeTime();
+        return Instant.ofEpochMilli(
+                update(name, stored -> stored.withRequest(now)).requested());
+    }
+
+    private long storeTime() {
+        if (!learnClockOffset()) {
+            throw new BackendUnavailableException("cannot read the clock of the store");
+        }
+        return context.clock().stamp();
+    }
+
+    /** A node that runs no job has not compared its clock with that of the store. Returns whether the offset is known. */
+    private boolean learnClockOffset() {
+        JobClock clock = context.clock();
+        AtomicBoolean known = new AtomicBoolean();
+        await(inMailbox(done -> {
+            Consumer<Boolean> onResult = confirmed -> {
+                known.set(confirmed || clock.problem() != null);
+                done.complete(null);
+            };
+            if (clock.isConfirmed()) {
+                onResult.accept(true);
+            } else {
+                clock.compare(context.mailbox(), onResult);
+            }
+        }));
+        return known.get();
+    }
+
     List<JobRecord> history(String name) {
         List<JobRecord> records = entries(Slot.HISTORY, name, Slot::ofHistoryKey).stream()
                 .sorted(Comparator.comparing((MapEntry<StoredJobEntry> entry) ->
@@ -92,7 +127,7 @@ final class JobCommands {
         if (hasAttempt(name)) {
             throw running(name);
         }
-        long now = context.clock().stamp();
+        long now = storeTime();
         AtomicReference<Definition> before = new AtomicReference<>();
         update(name, stored -> {
             before.set(stored);
@@ -161,6 +196,7 @@ final class JobCommands {
             throw new DeadlineExceededException("the jobs were not loaded within "
                     + Text.of(context.runtime().service().timeout()));
         }
+        learnClockOffset();
         return status();
     }
 

@@ -13,7 +13,6 @@ import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.job.SlotWriter.Context;
-import io.distsync.job.StoredJobEntry.Definition;
 import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -145,9 +144,7 @@ public final class SyncJobs implements AutoCloseable {
      * @throws UnknownJobException if no node has stored the job
      */
     public Instant trigger(String name) {
-        Definition definition = commands.update(
-                check(name), stored -> stored.withRequest(context.clock().stamp()));
-        return Instant.ofEpochMilli(definition.requested());
+        return commands.trigger(check(name));
     }
 
     /**
