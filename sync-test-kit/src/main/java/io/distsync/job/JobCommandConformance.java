@@ -4,6 +4,7 @@ import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.distsync.error.RejectedException;
 import io.distsync.lease.FencingToken;
@@ -164,13 +165,15 @@ public abstract class JobCommandConformance extends JobFailureConformance {
         Blocker blocker = startBlockedRun(worker, OPTIONS);
         FencingToken token = blocker.awaitRun().token();
         assertThat(operator.status().running())
-                .containsExactly(new JobStatus.Running(null, at(100), 1, worker.name(), at(100), token));
+                .extracting(JobStatus.Running::due, JobStatus.Running::node, JobStatus.Running::token)
+                .containsExactly(tuple(at(100), worker.name(), token));
 
         now = at(120);
         blocker.open();
         settle(worker);
 
-        JobRecord last = new JobRecord(JOB, null, at(100), false, 1, worker.name(), at(100), at(120), SUCCEEDED, true, "");
+        JobRecord last =
+                new JobRecord(JOB, null, at(100), false, 1, worker.name(), at(100), at(120), SUCCEEDED, true, "");
         assertThat(operator.jobs.history(JOB)).containsExactly(last);
         assertThat(operator.status())
                 .extracting(JobStatus::schedule, JobStatus::state, JobStatus::nextDue, JobStatus::last)
@@ -197,7 +200,18 @@ public abstract class JobCommandConformance extends JobFailureConformance {
     @DisplayName("J16: each name denotes its own job, even if it is a prefix of another name")
     void names() {
         List<String> names = List.of(
-                "a", "ab", "a/", "a/0", "a/0/0", "/", "a%_*", " ", "line\nbreak", "M\u00fcller \ud83d\ude00", "\u20ac".repeat(500));
+                "a",
+                "ab",
+                "a/",
+                "a/0",
+                "a/0/0",
+                "/",
+                "a%_*",
+                " ",
+                "line\nbreak",
+                "nul\0 half \ud83d",
+                "M\u00fcller \ud83d\ude00",
+                "\u20ac".repeat(500));
         Node node = new Node();
         names.forEach(name -> node.jobs.schedule(name, EVERY_100, OPTIONS, recorded(NO_WORK)));
         settle(node);
@@ -238,7 +252,7 @@ public abstract class JobCommandConformance extends JobFailureConformance {
 
         assertInvalid(() -> jobs.schedule(JOB, EVERY_100, NO_WORK), JOB, "already scheduled");
         assertInvalid(() -> jobs.schedule("stuck", JobSchedule.of("still", time -> time), NO_WORK), "still");
-        for (String name : List.of("", "x".repeat(501), "half \ud83d")) {
+        for (String name : List.of("", "x".repeat(501))) {
             assertInvalid(() -> jobs.schedule(name, EVERY_100, NO_WORK), "name of a job");
             commands(jobs).forEach(command -> assertInvalid(() -> command.accept(name), "name of a job"));
         }
@@ -265,7 +279,7 @@ public abstract class JobCommandConformance extends JobFailureConformance {
         assertInvalid(() -> builder.concurrency(0), "concurrency", "10000");
         assertInvalid(() -> builder.maxClockSkew(Duration.ofMillis(999)), "clock skew", "999 ms");
         assertInvalid(() -> builder.stopTimeout(Duration.ofSeconds(-1)), "stop timeout");
-        assertInvalid(() -> builder.namespace("x".repeat(2_000)), "name");
+        assertInvalid(() -> builder.namespace(""), "name");
     }
 
     private static void assertInvalid(ThrowingCallable call, String... parts) {

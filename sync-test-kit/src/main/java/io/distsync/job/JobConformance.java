@@ -104,7 +104,9 @@ public abstract class JobConformance extends JobCommandConformance {
 
         assertThat(dueTimesOfShard(0, 2)).containsExactly(at(100), at(200), at(300), at(400), at(450));
         assertThat(dueTimesOfShard(1, 2)).isEqualTo(dueTimesOfShard(0, 2));
-        assertThat(first.jobs.history(JOB)).hasSize(8).noneMatch(record -> record.due().equals(at(100)));
+        assertThat(first.jobs.history(JOB))
+                .hasSize(8)
+                .noneMatch(record -> record.due().equals(at(100)));
     }
 
     private ShardGroup scheduleShards(Node node, int count, JobTask work) {
@@ -152,7 +154,9 @@ public abstract class JobConformance extends JobCommandConformance {
         JobSchedule daily = every(86_400);
         IntStream.range(0, 1_000).forEach(index -> node.jobs.schedule("job" + index, daily, NO_WORK));
         settle(node);
-        assertThat(node.jobs.fetchStatus()).hasSize(1_000).allMatch(status -> at(86_400).equals(status.nextDue()));
+        assertThat(node.jobs.fetchStatus())
+                .hasSize(1_000)
+                .allMatch(status -> at(86_400).equals(status.nextDue()));
         int calls = node.connection.calls.get();
 
         Duration step = Duration.ofMillis(100);
@@ -177,7 +181,8 @@ public abstract class JobConformance extends JobCommandConformance {
 
         soon().untilAsserted(() -> {
             assertThat(timers.pendingTasks()).isZero();
-            assertThat(node.service().status().topics()).allMatch(topic -> topic.listeners().isEmpty());
+            assertThat(node.service().status().topics())
+                    .allMatch(topic -> topic.listeners().isEmpty());
             assertThat(Thread.getAllStackTraces().keySet())
                     .noneMatch(thread -> thread.getName().startsWith("distsync-jobs"));
         });

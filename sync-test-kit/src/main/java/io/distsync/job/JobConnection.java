@@ -86,10 +86,4 @@ final class JobConnection extends DelegatingBackend {
         calls.incrementAndGet();
         return CompletableFuture.completedFuture(storeClock.get());
     }
-
-    /** A decorator reads the clock of the unwrapped backend, so this connection must appear to be the store. */
-    @Override
-    public SyncBackend unwrap() {
-        return this;
-    }
 }

@@ -168,7 +168,10 @@ public abstract class JobScheduleConformance extends JobTestBase {
     }
 
     List<Instant> dueTimes(String job) {
-        return runs.stream().filter(run -> run.job().equals(job)).map(JobRun::due).toList();
+        return runs.stream()
+                .filter(run -> run.job().equals(job))
+                .map(JobRun::due)
+                .toList();
     }
 
     @Test
@@ -214,13 +217,26 @@ public abstract class JobScheduleConformance extends JobTestBase {
     @Test
     @DisplayName("J4: a shorter fixed rate makes up none of its due times before the change")
     void changedRate() {
-        start(JobSchedule.fixedRate(Duration.ofSeconds(1_000)), CATCH_UP_ALL).jobs.close();
+        start(JobSchedule.fixedRate(Duration.ofSeconds(1_000)), CATCH_UP_ALL)
+                .jobs
+                .close();
         now = at(550);
 
         Node upgraded = start(JobSchedule.fixedRate(Duration.ofSeconds(100)), CATCH_UP_ALL);
         moveTo(649, upgraded);
 
         assertThat(dueTimes(JOB)).hasSize(2).last().matches(due -> !due.isBefore(at(550)));
+    }
+
+    @Test
+    @DisplayName("J4: a shorter fixed delay has no due time before the change")
+    void changedDelay() {
+        start(JobSchedule.fixedDelay(Duration.ofSeconds(1_000)), OPTIONS).jobs.close();
+        now = at(550);
+
+        start(JobSchedule.fixedDelay(Duration.ofSeconds(100)), OPTIONS);
+
+        assertRan(30, 550);
     }
 
     @Test

@@ -113,8 +113,7 @@ public abstract class JobTestBase extends RecipeConformance {
 
     /** Returns a calendar that is due at each multiple of the period. */
     static JobSchedule every(long seconds) {
-        return JobSchedule.of(
-                "every " + seconds, time -> at((Math.floorDiv(secondOf(time), seconds) + 1) * seconds));
+        return JobSchedule.of("every " + seconds, time -> at((Math.floorDiv(secondOf(time), seconds) + 1) * seconds));
     }
 
     private static long secondOf(Instant time) {

@@ -195,7 +195,8 @@ enum ListeningRecipe {
 
     /** For jobs, the stop timeout takes the place of the shutdown grace. */
     private static Opened jobs(SyncService service, Runnable callback) {
-        SyncJobs jobs = SyncJobs.builder(service).stopTimeout(service.shutdownGrace()).build();
+        SyncJobs jobs =
+                SyncJobs.builder(service).stopTimeout(service.shutdownGrace()).build();
         jobs.schedule("report", JobSchedule.fixedRate(Duration.ofHours(1)), run -> callback.run());
         return new Opened(jobs::close, () -> jobs.trigger("report"), List.of(jobs));
     }
