@@ -8,6 +8,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.internal.AnnotatedTypes;
@@ -46,7 +47,7 @@ import org.springframework.util.ReflectionUtils;
 final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
 
     private static final List<Class<? extends Annotation>> ANNOTATIONS =
-            List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class, EachShard.class);
+            List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class, EachShard.class, SyncJob.class);
 
     /** The starter looks for these classes at run time, and a native image finds only registered classes. */
     private static final List<String> OPTIONAL_CLASSES = List.of(

@@ -27,7 +27,8 @@ import org.springframework.util.ClassUtils;
  */
 public record InterceptedMethod(Class<? extends Annotation> annotation, String place, Class<?> returnType) {
 
-    static InterceptedMethod of(Class<? extends Annotation> annotation, Method method, Class<?> beanType) {
+    /** Describes a method of a bean. */
+    public static InterceptedMethod of(Class<? extends Annotation> annotation, Method method, Class<?> beanType) {
         return new InterceptedMethod(
                 annotation,
                 Arrays.stream(method.getParameterTypes())

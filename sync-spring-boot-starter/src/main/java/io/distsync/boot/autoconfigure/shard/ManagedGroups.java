@@ -5,6 +5,7 @@ import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.boot.internal.method.CallerTransaction;
+import io.distsync.boot.internal.method.JobCall;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.internal.message.Text;
 import io.distsync.shard.Shard;
@@ -14,6 +15,7 @@ import io.distsync.shard.ShardOptions;
 import io.distsync.shard.SyncShards;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -87,6 +89,11 @@ final class ManagedGroups implements SmartLifecycle, DisposableBean {
 
         @Override
         public @Nullable Object invoke(ProxyMethodInvocation call, IntPredicate filter) throws Throwable {
+            Optional<Shard> ofJob = JobCall.shardOf(call);
+            if (ofJob.isPresent()) {
+                invoke(call, ofJob.get());
+                return null;
+            }
             CompletableFuture<Void> transaction = CallerTransaction.whenEnded(call);
             group.forEachOwned(shard -> {
                 if (filter.test(shard.index())) {

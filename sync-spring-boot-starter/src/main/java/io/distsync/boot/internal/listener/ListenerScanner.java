@@ -6,22 +6,13 @@ import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.boot.internal.injection.TopicCatalog;
+import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.reflect.Method;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
-import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * Finds the {@link SyncListener} methods of the context after all singletons are created. The scan inspects classes
@@ -43,34 +34,7 @@ final class ListenerScanner implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (String beanName : beans.getBeanNamesForType(Object.class)) {
-            // A scoped target is scanned through its proxy, which is a separate bean.
-            if (!ScopedProxyUtils.isScopedTarget(beanName)) {
-                Class<?> type = targetClass(beanName);
-                if (type != null) {
-                    scan(beanName, type);
-                }
-            }
-        }
-    }
-
-    private @Nullable Class<?> targetClass(String beanName) {
-        String scopedTarget = ScopedProxyUtils.getTargetBeanName(beanName);
-        String definition = beans.containsBeanDefinition(scopedTarget) ? scopedTarget : beanName;
-        Object singleton = beans.getSingleton(definition);
-        return singleton == null || singleton instanceof FactoryBean
-                ? AutoProxyUtils.determineTargetClass(beans, definition)
-                : AopProxyUtils.ultimateTargetClass(singleton);
-    }
-
-    private void scan(String beanName, Class<?> type) {
-        if (!AnnotationUtils.isCandidateClass(type, SyncListener.class)) {
-            return;
-        }
-        Map<Method, SyncListener> methods =
-                MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<SyncListener>)
-                        method -> AnnotatedElementUtils.findMergedAnnotation(method, SyncListener.class));
-        methods.forEach((method, annotation) -> add(beanName, ClassUtils.getUserClass(type), method, annotation));
+        BeanMethods.forEach(beans, SyncListener.class, this::add);
     }
 
     private void add(String beanName, Class<?> type, Method method, SyncListener annotation) {

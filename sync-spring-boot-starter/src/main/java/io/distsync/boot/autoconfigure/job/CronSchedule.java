@@ -1,0 +1,106 @@
+package io.distsync.boot.autoconfigure.job;
+
+import io.distsync.job.JobSchedule;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.support.CronExpression;
+
+/** The due times of a cron expression in a time zone. */
+final class CronSchedule {
+
+    /*
+     * Idea. With zoned times, CronExpression omits a daily 02:30 in spring and yields it twice in autumn. It therefore sees only
+     * local times here, and this class maps them to instants, one period of constant offset after the other.
+     *
+     * The rule follows Vixie cron. The local times in a gap are due once, at the transition, and those in an overlap are due the
+     * first time. A frequent expression describes a rhythm instead of a time of day, so it continues through an overlap, and needs
+     * nothing made up if it continues after a gap.
+     */
+
+    private static final int MINUTE = 1;
+    private static final int HOUR = 2;
+    private static final int HOURS_PER_DAY = 24;
+
+    private final String text;
+    private final List<String> fields;
+    private final CronExpression cron;
+    private final ZoneId zone;
+    private final boolean frequent;
+
+    /** @throws IllegalArgumentException if the expression is invalid */
+    CronSchedule(String expression, ZoneId zone) {
+        this.cron = CronExpression.parse(expression);
+        this.text = expression.strip().replaceAll(" +", " ");
+        this.fields = List.of((text.equalsIgnoreCase("@hourly") ? "0 0 * * * *" : text).split(" ", -1));
+        this.zone = zone.normalized();
+        this.frequent = fields.size() > HOUR
+                && (fields.get(MINUTE).contains("*") || fields.get(MINUTE).contains("/") || matchesEveryHour());
+    }
+
+    private boolean matchesEveryHour() {
+        CronExpression hours = CronExpression.parse("0 0 " + fields.get(HOUR) + " * * *");
+        LocalDateTime midnight = LocalDateTime.of(2000, 1, 1, 0, 0);
+        return Stream.iterate(midnight, time -> time.plusHours(1))
+                .limit(HOURS_PER_DAY)
+                .allMatch(time -> time.equals(hours.next(time.minusNanos(1))));
+    }
+
+    JobSchedule toSchedule() {
+        return JobSchedule.of("cron " + text + " in " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone), this::next);
+    }
+
+    /** Returns whether the due times are those of UTC, as for an expression that restricts only seconds and minutes. */
+    boolean isSameInUtc(Instant from) {
+        if (zone.equals(ZoneOffset.UTC)) {
+            return true;
+        }
+        CronSchedule utc = new CronSchedule(text, ZoneOffset.UTC);
+        return fields.size() > HOUR
+                && fields.stream().skip(HOUR).allMatch(field -> field.equals("*") || field.equals("?"))
+                && Stream.iterate(from, time -> time.plusSeconds(60))
+                        .limit(60)
+                        .allMatch(time -> Objects.equals(next(time), utc.next(time)));
+    }
+
+    /** Returns the first due time after an instant, or {@code null} if there is none. */
+    @Nullable
+    Instant next(Instant after) {
+        ZoneRules rules = zone.getRules();
+        ZoneOffset offset = rules.getOffset(after);
+        LocalDateTime from = LocalDateTime.ofInstant(after, offset);
+        ZoneOffsetTransition previous = rules.previousTransition(after.plusNanos(1));
+        if (previous != null && from.isBefore(resumeAfter(previous))) {
+            from = resumeAfter(previous);
+        }
+        ZoneOffsetTransition transition = rules.nextTransition(after);
+        LocalDateTime due = cron.next(from);
+        while (due != null && transition != null && !due.isBefore(transition.getDateTimeBefore())) {
+            boolean inGap = due.isBefore(transition.getDateTimeAfter());
+            due = cron.next(resumeAfter(transition));
+            if (inGap && !continuesRhythm(due, transition)) {
+                return transition.getInstant();
+            }
+            offset = transition.getOffsetAfter();
+            transition = rules.nextTransition(transition.getInstant());
+        }
+        return due == null ? null : due.toInstant(offset);
+    }
+
+    /** Returns the local time after which due times count once the transition has happened. */
+    private LocalDateTime resumeAfter(ZoneOffsetTransition transition) {
+        return (transition.isOverlap() && !frequent ? transition.getDateTimeBefore() : transition.getDateTimeAfter())
+                .minusNanos(1);
+    }
+
+    private boolean continuesRhythm(@Nullable LocalDateTime due, ZoneOffsetTransition gap) {
+        return frequent && due != null && due.isBefore(gap.getDateTimeAfter().plusHours(1));
+    }
+}

@@ -1,0 +1,96 @@
+package io.distsync.boot.autoconfigure.job;
+
+import io.distsync.boot.internal.method.JobCall;
+import io.distsync.job.SyncJobs;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+
+/**
+ * Lets jobs run while the context runs. This bean starts after the web server and the shard groups, and stops before them, so a
+ * running job keeps everything that it uses.
+ */
+final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+
+    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 128;
+
+    private final SyncJobs jobs;
+    private final ApplicationContext context;
+    private final boolean enabled;
+    private volatile boolean running;
+    private volatile boolean accepting;
+    private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
+
+    JobLifecycle(SyncJobs jobs, ApplicationContext context, boolean enabled) {
+        this.jobs = jobs;
+        this.context = context;
+        this.enabled = enabled;
+    }
+
+    @Override
+    public synchronized void start() {
+        running = true;
+        if (enabled) {
+            accepting = true;
+            jobs.start();
+        }
+    }
+
+    /** Earlier phases can take long to stop, and no run must start meanwhile. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            var unused = drain();
+        }
+    }
+
+    @Override
+    public void stop() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        stop(() -> done.complete(null));
+        done.join();
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        running = false;
+        CompletableFuture<?> drained = drain();
+        if (JobCall.isActive()) { // A job that closes the application would wait for itself.
+            callback.run();
+        } else {
+            var unused = drained.whenComplete((result, failure) -> callback.run());
+        }
+    }
+
+    private synchronized CompletableFuture<?> drain() {
+        if (accepting) {
+            accepting = false;
+            // A mock of the jobs returns null.
+            stopped = Objects.requireNonNullElse(jobs.stop(), stopped);
+        }
+        return stopped;
+    }
+
+    /** Returns whether new runs may start. */
+    boolean isAccepting() {
+        return accepting;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

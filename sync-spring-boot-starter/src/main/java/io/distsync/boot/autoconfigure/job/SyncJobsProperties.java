@@ -1,0 +1,81 @@
+package io.distsync.boot.autoconfigure.job;
+
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.internal.message.Text;
+import io.distsync.version.Limits;
+import java.time.Duration;
+import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for jobs.
+ *
+ * @param enabled Whether this node runs jobs. When disabled, it can still trigger, pause and list the jobs of other nodes.
+ * @param namespace Name that separates the jobs of applications with the same store and prefix. Defaults to "default". In
+ *     another namespace, every job is a new job.
+ * @param zone Time zone of cron expressions that name none. Defaults to the zone of the JVM, which must be UTC outside local
+ *     mode.
+ * @param concurrency Maximum number of jobs that this node runs at a time. From 1 to 10000.
+ * @param lease Time after which other nodes notice the crash of a running job. From 100ms to 365d.
+ * @param stopTimeout Time for which a shutdown waits for running jobs before it interrupts them. Must be shorter than
+ *     spring.lifecycle.timeout-per-shutdown-phase, and defaults to two thirds of it.
+ * @param maxClockSkew Largest difference between the clocks of this node and of the store at which this node starts runs. From
+ *     1s to 365d.
+ */
+@ConfigurationProperties("sync.jobs")
+public record SyncJobsProperties(
+        @DefaultValue("true") boolean enabled,
+        @Nullable String namespace,
+        @Nullable ZoneId zone,
+        @DefaultValue("8") int concurrency,
+        @DefaultValue("30s") Duration lease,
+        @Nullable Duration stopTimeout,
+        @DefaultValue("1m") Duration maxClockSkew) {
+
+    private static final int MAX_CONCURRENCY = 10_000;
+    private static final int MAX_NAMESPACE_LENGTH = 100;
+
+    /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
+    public SyncJobsProperties {
+        if (namespace != null && !namespace.matches("[A-Za-z0-9._:/-]{1," + MAX_NAMESPACE_LENGTH + "}")) {
+            throw new InvalidSyncPropertyException(
+                    "sync.jobs.namespace",
+                    namespace,
+                    "must have 1 to " + MAX_NAMESPACE_LENGTH + " of the characters A-Z a-z 0-9 . _ - : /");
+        }
+        if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
+            throw new InvalidSyncPropertyException(
+                    "sync.jobs.concurrency", concurrency, "must be from 1 to " + MAX_CONCURRENCY);
+        }
+        requireDuration("lease", lease, Duration.ofMillis(100));
+        requireDuration("max-clock-skew", maxClockSkew, Duration.ofSeconds(1));
+        if (stopTimeout != null) {
+            requireDuration("stop-timeout", stopTimeout, Duration.ZERO);
+        }
+    }
+
+    /** Returns a stop timeout that leaves time to record the interrupted runs before the context goes on to close. */
+    Duration stopTimeoutWithin(Duration phaseTimeout) {
+        if (stopTimeout == null) {
+            return phaseTimeout.multipliedBy(2).dividedBy(3);
+        }
+        if (!stopTimeout.isZero() && stopTimeout.compareTo(phaseTimeout) >= 0) {
+            throw new InvalidSyncPropertyException(
+                    "sync.jobs.stop-timeout",
+                    Text.of(stopTimeout),
+                    "must be shorter than spring.lifecycle.timeout-per-shutdown-phase (" + Text.of(phaseTimeout) + ")");
+        }
+        return stopTimeout;
+    }
+
+    private static void requireDuration(String setting, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
+            throw new InvalidSyncPropertyException(
+                    "sync.jobs." + setting,
+                    Text.of(value),
+                    "must be from " + Text.of(min) + " to " + Text.of(Limits.MAX_LEASE));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.distsync.boot.internal.method;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+
+/** Finds the annotated methods of all beans. It inspects classes rather than instances, so it creates no lazy bean. */
+public final class BeanMethods {
+
+    /** Receives each annotated method. */
+    public interface Visitor<A> {
+
+        /** @param type the class of the bean behind its proxies */
+        void visit(String beanName, Class<?> type, Method method, A annotation);
+    }
+
+    private BeanMethods() {}
+
+    /** Visits the methods that have the annotation directly, as a meta-annotation or by inheritance. */
+    public static <A extends Annotation> void forEach(
+            ConfigurableListableBeanFactory beans, Class<A> annotation, Visitor<A> visitor) {
+        for (String beanName : beans.getBeanNamesForType(Object.class)) {
+            // A scoped target is scanned through its proxy, which is a separate bean.
+            Class<?> type = ScopedProxyUtils.isScopedTarget(beanName) ? null : targetClass(beans, beanName);
+            if (type != null && AnnotationUtils.isCandidateClass(type, annotation)) {
+                MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<A>)
+                                method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
+                        .forEach((method, found) ->
+                                visitor.visit(beanName, ClassUtils.getUserClass(type), method, found));
+            }
+        }
+    }
+
+    private static @Nullable Class<?> targetClass(ConfigurableListableBeanFactory beans, String beanName) {
+        String scopedTarget = ScopedProxyUtils.getTargetBeanName(beanName);
+        String definition = beans.containsBeanDefinition(scopedTarget) ? scopedTarget : beanName;
+        Object singleton = beans.getSingleton(definition);
+        return singleton == null || singleton instanceof FactoryBean
+                ? AutoProxyUtils.determineTargetClass(beans, definition)
+                : AopProxyUtils.ultimateTargetClass(singleton);
+    }
+}

@@ -1,0 +1,104 @@
+package io.distsync.boot.internal.method;
+
+import io.distsync.job.JobRun;
+import io.distsync.shard.Shard;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * One call of a job's method through its proxy. Advice can skip the body, repeat it or swallow its exception, so the innermost
+ * interceptor reports to this object what the body has done. Only the job's thread uses it.
+ */
+public final class JobCall {
+
+    private static final ThreadLocal<@Nullable JobCall> CURRENT = new ThreadLocal<>();
+
+    private final JobRun run;
+    private final Method method;
+    private final MethodInterceptor aroundBody;
+    private boolean entered;
+    private boolean inBody;
+    private @Nullable Throwable failure;
+
+    /**
+     * @param method the method of the bean's class
+     * @param aroundBody runs inside all advice of the method
+     */
+    public JobCall(JobRun run, Method method, MethodInterceptor aroundBody) {
+        this.run = run;
+        this.method = method;
+        this.aroundBody = aroundBody;
+    }
+
+    /** Returns whether the current thread runs the method of a job. */
+    public static boolean isActive() {
+        return CURRENT.get() != null;
+    }
+
+    /** Returns the shard of the run, if a job has made this invocation. */
+    public static Optional<Shard> shardOf(MethodInvocation invocation) {
+        return Optional.ofNullable(of(invocation)).flatMap(call -> call.run.shard());
+    }
+
+    /** The innermost interceptor of all job methods. It leaves the calls of the application alone. */
+    public static @Nullable Object intercept(MethodInvocation invocation) throws Throwable {
+        JobCall call = of(invocation);
+        return call == null ? invocation.proceed() : call.enter(invocation);
+    }
+
+    private static @Nullable JobCall of(MethodInvocation invocation) {
+        JobCall call = CURRENT.get();
+        if (call == null || call.inBody) {
+            return null;
+        }
+        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
+        return AopUtils.getMostSpecificMethod(invocation.getMethod(), type)
+                        .equals(AopUtils.getMostSpecificMethod(call.method, type))
+                ? call
+                : null;
+    }
+
+    private @Nullable Object enter(MethodInvocation invocation) throws Throwable {
+        entered = true;
+        inBody = true;
+        failure = null;
+        try {
+            return aroundBody.invoke(invocation);
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
+        } finally {
+            inBody = false;
+        }
+    }
+
+    /** Calls the bean. Throws the exception of the call, or else that of the last execution of the body. */
+    public void invoke(Object bean) throws Exception {
+        Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        ReflectionUtils.makeAccessible(invocable);
+        entered = !AopUtils.isAopProxy(bean); // A singleton that was registered as an object has no advice.
+        CURRENT.set(this);
+        try {
+            invocable.invoke(bean, method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+        } catch (InvocationTargetException e) {
+            failure = e.getTargetException();
+        } finally {
+            CURRENT.remove();
+        }
+        if (failure != null) {
+            ReflectionUtils.rethrowException(failure);
+        }
+    }
+
+    /** Returns whether the call has reached the body of the method. */
+    public boolean hasEntered() {
+        return entered;
+    }
+}
