@@ -17,6 +17,9 @@ import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.SqlReadModel;
+import io.distsync.lease.Fence;
+import io.distsync.lock.SyncLocks;
+import io.distsync.shard.ShardOptions;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.time.Duration;
@@ -157,6 +160,26 @@ class EventExamplesTest {
 
         assertThat(accounts.load("account-7").state()).isEqualTo(400);
         assertThat(cards.load("card-1").version()).isEqualTo(1);
+    }
+
+    @Test
+    void fencedAppends() {
+        var accounts = events.aggregates(Decider.of(0L, Account::decide, Account::evolve));
+        events.append("account-7", Expected.absent(), List.of(new Deposited(500)));
+        try (SyncLocks locks = SyncLocks.using(sync)) {
+            locks.runWithLock("interest", Duration.ofSeconds(5), grant -> {
+                Fence fence = grant.fence();
+                events.raiseFence(fence);
+                long balance = accounts.load("account-7").state();
+                events.append("interest", Expected.any().withFence(fence), List.of(new Deposited(balance / 100)));
+                accounts.withFence(fence).handle("account-7", new Withdraw(300));
+            });
+        }
+
+        ShardOptions options = ShardOptions.defaults().withFencedTopics(events.topic());
+
+        assertThat(events.version("interest")).isOne();
+        assertThat(options.fencedTopics()).extracting(topic -> topic.name()).containsExactly("events:accounts");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
 import io.distsync.boot.internal.method.MissedCalls;
+import io.distsync.event.EventStore;
 import io.distsync.internal.message.Text;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
@@ -128,10 +129,16 @@ final class ManagedGroups implements SmartLifecycle, DisposableBean {
                     ? new ShardListener() {}
                     : bean(name, "listener", group.listener(), ShardListener.class);
             Topic<?>[] topics = group.fencedTopics().stream()
-                    .map(topic -> bean(name, "fenced-topics", topic, Topic.class))
+                    .map(topic -> fencedTopic(name, topic))
                     .toArray(Topic<?>[]::new);
             get(name).start(listener, topics);
         });
+    }
+
+    private Topic<?> fencedTopic(String group, String beanName) {
+        return beans.containsBean(beanName) && beans.isTypeMatch(beanName, EventStore.class)
+                ? beans.getBean(beanName, EventStore.class).topic()
+                : bean(group, "fenced-topics", beanName, Topic.class);
     }
 
     private <T> T bean(String group, String setting, String beanName, Class<T> type) {

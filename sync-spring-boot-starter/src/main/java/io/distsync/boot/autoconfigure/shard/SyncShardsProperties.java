@@ -51,7 +51,7 @@ public record SyncShardsProperties(
      * @param weight Share of the shards that this node owns, relative to other members. From 0 to 1000.
      * @param maxShards Maximum number of shards that this node owns. From 1 to 10000.
      * @param listener Name of the ShardListener bean that works on the shards.
-     * @param fencedTopics Names of the Topic beans in which a new owner raises its fences before it starts.
+     * @param fencedTopics Names of the Topic and EventStore beans in which a new owner raises its fences before it starts.
      */
     public record Group(
             int count,

@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
@@ -17,6 +18,9 @@ import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
+import io.distsync.error.StaleTokenException;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
@@ -41,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 
 class SyncShardsAutoConfigurationTest {
 
@@ -138,6 +143,34 @@ class SyncShardsAutoConfigurationTest {
                                     .isCommitted())
                             .isFalse();
                 });
+    }
+
+    @Test
+    void newOwnerFencesAnEventStoreBean() {
+        runner.withPropertyValues(COUNT, "sync.shards.groups.tenants.fenced-topics=ledger")
+                .withUserConfiguration(Ledger.class)
+                .run(context -> {
+                    ShardGroup group = context.getBean(SyncShardGroups.class).group("tenants");
+                    eventually().until(() -> group.owned().size() == 4);
+                    Shard earlier = group.owned().get(0);
+
+                    context.stop();
+                    context.start();
+                    eventually().until(() -> group.owned().size() == 4);
+
+                    assertThatThrownBy(() -> context.getBean(EventStore.class).raiseFence(earlier.fence()))
+                            .isInstanceOf(StaleTokenException.class);
+                });
+    }
+
+    static class Ledger {
+
+        record Booked(long cents) {}
+
+        @Bean
+        EventStore<Booked> ledger(SyncService sync) {
+            return EventStore.open(sync, "ledger", EventTypes.of(Booked.class).with("booked", Booked.class));
+        }
     }
 
     @Test
