@@ -81,7 +81,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
             }
         }
         TopicStore current = copyOf(commit.topic());
-        commit.mutations().forEach(mutation -> requireNoRenewableLease(current, mutation));
+        commit.mutations().forEach(mutation -> requireNoRenewableLease(current, mutation, commit.checks()));
         long now = time.epochMillis();
         return run(
                 commit.topic(),
@@ -99,8 +99,10 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
     }
 
     /** Applies the rule of a database, so that a test fails where production would. */
-    private static void requireNoRenewableLease(TopicStore store, Mutation mutation) {
-        Entry stored = mutation instanceof Mutation.PutSequential ? null : store.find(keyOf(mutation));
+    private static void requireNoRenewableLease(TopicStore store, Mutation mutation, List<Check> checks) {
+        // A commit that expects an absent entry conflicts with a stored one, and therefore never writes it.
+        boolean creates = mutation instanceof Mutation.PutSequential || checks.contains(Check.absent(keyOf(mutation)));
+        Entry stored = creates ? null : store.find(keyOf(mutation));
         String storedLease = stored == null ? null : stored.leaseId();
         if (isRenewable(mutation.lease()) || (storedLease != null && isRenewable(new LeaseRule.Set(storedLease, 1)))) {
             throw new RejectedException(

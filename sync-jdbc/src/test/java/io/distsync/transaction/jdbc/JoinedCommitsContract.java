@@ -27,6 +27,7 @@ import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.WrongVersionException;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.transaction.SyncTransaction;
 import io.distsync.transaction.jdbc.Bank.Balance;
@@ -303,6 +304,33 @@ abstract class JoinedCommitsContract {
                 .isInstanceOfSatisfying(
                         StaleTokenException.class, e -> assertThat(e.newest()).isEqualTo(NEW.version()));
         commit(tx -> tx.fence(stock.name(), NEW));
+    }
+
+    @Test
+    @DisplayName("V30: joined appends and commands check their fence, and raise it with the commit of the transaction")
+    void fencedAppends() {
+        Fence earlier = Fence.of("lock", OLD);
+        Fence later = Fence.of("lock", NEW);
+        Expected stale = Expected.any().withFence(earlier);
+        List<NewEvent<Booked>> once = List.of(NewEvent.of("id", new Booked(1)));
+        rollBack(tx -> tx.append(events, "log", Expected.any().withFence(later), List.of(new Booked(1))));
+        events.appendOnce("log", stale, once);
+
+        commit(tx -> tx.handle(accounts.withFence(later), "account", 0));
+
+        commit(tx -> {
+            List<Runnable> writes = List.of(
+                    () -> tx.append(events, "log", stale, List.of(new Booked(1))),
+                    () -> tx.appendOnce(events, "other", stale, once),
+                    () -> tx.handle(accounts.withFence(earlier), "account", 1),
+                    () -> tx.handle(accounts.withFence(earlier), "account", "id", 0));
+            writes.forEach(write -> assertThatThrownBy(write::run).isInstanceOf(StaleTokenException.class));
+            assertThat(tx.appendOnce(events, "log", stale, once).version()).isOne();
+            tx.handle(accounts.withFence(later), "account", 2);
+        });
+        assertThat(events.readAll(Version.ABSENT, 10))
+                .extracting(RecordedEvent::data)
+                .containsExactly(new Booked(1), new Booked(2));
     }
 
     @Test
