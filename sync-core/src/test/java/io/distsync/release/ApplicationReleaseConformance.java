@@ -166,6 +166,18 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
     }
 
     @Test
+    void publishedNodeContinuesAFencedStreamAndKeepsItsFence() {
+        assertThat(current.appendFenced("fenced", "account", 2)).isTrue();
+
+        assertThat(published.appendEvents("fenced", "account", 1, 1)).isTrue();
+        published.trim("fenced", published.allEvents("fenced").get(0).position());
+
+        assertThat(current.appendFenced("fenced", "account", 1)).isFalse();
+        assertThat(current.appendFenced("fenced", "account", 2)).isTrue();
+        assertThat(published.allEvents("fenced")).hasSize(2).isEqualTo(current.allEvents("fenced"));
+    }
+
+    @Test
     void appendsOfThePublishedNodeWakeTheSubscriberOfTheirStream() {
         String stream = BUSY_STREAMS.get(BUSY_STREAMS.size() - 1);
         current.subscribeToStream("watched", stream);

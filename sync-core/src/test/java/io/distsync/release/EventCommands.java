@@ -27,6 +27,9 @@ interface EventCommands {
     /** Appends events with the amount 1, and returns false if the stream has another version. */
     boolean appendEvents(String store, String stream, long expectedVersion, int count);
 
+    /** Appends an event with a fence, and returns false if it is stale. Release 7b9415ca lacks this command. */
+    boolean appendFenced(String store, String stream, long token);
+
     /** Appends an event with an id and metadata, unless the store remembers the id. Returns the event's position. */
     Version appendOnce(String store, String stream, String id, long amount);
 

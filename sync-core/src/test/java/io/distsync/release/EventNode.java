@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncService;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
+import io.distsync.error.StaleTokenException;
 import io.distsync.event.Aggregate;
 import io.distsync.event.Aggregates;
 import io.distsync.event.Decider;
@@ -18,6 +19,8 @@ import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.WrongVersionException;
+import io.distsync.lease.Fence;
+import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +120,17 @@ final class EventNode implements EventCommands {
                     .append(stream, Expected.version(expectedVersion), Collections.nCopies(count, document(1)));
             return true;
         } catch (WrongVersionException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean appendFenced(String store, String stream, long token) {
+        Expected fenced = Expected.any().withFence(Fence.of("holder", new FencingToken(1, token)));
+        try {
+            open(store).events.append(stream, fenced, List.of(document(1)));
+            return true;
+        } catch (StaleTokenException e) {
             return false;
         }
     }
