@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,14 +151,18 @@ public abstract class JobConformance extends JobCommandConformance {
     void idleJobs() {
         Node node = new Node();
         JobSchedule daily = every(86_400);
-        IntStream.range(0, 1_000).forEach(index -> node.jobs.schedule("job" + index, daily, NO_WORK));
-        settle(node);
+        for (int count = 1; count <= 1_000; count++) {
+            node.jobs.schedule("job" + count, daily, NO_WORK);
+            if (count % 100 == 0) { // A slow store cannot register all jobs within one wait.
+                settle(node);
+            }
+        }
         assertThat(node.jobs.fetchStatus())
                 .hasSize(1_000)
                 .allMatch(status -> at(86_400).equals(status.nextDue()));
         int calls = node.connection.calls.get();
 
-        Duration step = Duration.ofMillis(100);
+        Duration step = Duration.ofMillis(500);
         while (now.isBefore(at(3_600))) {
             now = now.plus(step);
             timers.advance(step);

@@ -85,4 +85,8 @@ class KafkaConformanceTest extends SyncTestKit {
     @Nested
     @FullBuildTest
     class Shards extends SyncTestKit.Shards {}
+
+    @Nested
+    @FullBuildTest
+    class Jobs extends SyncTestKit.Jobs {}
 }
