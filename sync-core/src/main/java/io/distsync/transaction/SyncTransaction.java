@@ -149,7 +149,9 @@ public interface SyncTransaction {
      *     must roll back
      * @throws IllegalArgumentException if the run does not come from the jobs of this transaction's service
      */
-    void finish(JobRun run);
+    default void finish(JobRun run) {
+        throw new UnsupportedOperationException("finish");
+    }
 
     /**
      * Locks the topics until the transaction ends. All transactions lock in the same order, so those that start with this call
