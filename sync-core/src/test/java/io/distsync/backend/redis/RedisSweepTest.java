@@ -98,14 +98,16 @@ class RedisSweepTest extends RedisTestCase {
         int topics = 1_500;
         TopicOptions idle = TopicOptions.defaults().withIdleMillis(LEASE.toMillis());
         try (SyncBackend writer = open(NEVER, UnaryOperator.identity())) {
-            CompletableFuture<?>[] commits = IntStream.range(0, topics)
-                    .boxed()
-                    .flatMap(i -> Stream.of(
-                            commit("lock:" + i, Version.ABSENT, List.of(), entry(), TopicOptions.defaults()),
-                            commit("room:" + i, Version.ABSENT, List.of(), Mutation.add("n", 1), idle)))
-                    .map(commit -> writer.commit(commit).toCompletableFuture())
-                    .toArray(CompletableFuture[]::new);
-            CompletableFuture.allOf(commits).join();
+            for (int from = 0; from < topics; from += 100) { // A heartbeat would wait behind one large burst.
+                CompletableFuture<?>[] commits = IntStream.range(from, from + 100)
+                        .boxed()
+                        .flatMap(i -> Stream.of(
+                                commit("lock:" + i, Version.ABSENT, List.of(), entry(), TopicOptions.defaults()),
+                                commit("room:" + i, Version.ABSENT, List.of(), Mutation.add("n", 1), idle)))
+                        .map(commit -> writer.commit(commit).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new);
+                CompletableFuture.allOf(commits).join();
+            }
         }
         advance(LEASE);
         assertThat(due()).isEqualTo(2L * topics);

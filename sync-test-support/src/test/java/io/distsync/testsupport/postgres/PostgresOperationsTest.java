@@ -147,7 +147,7 @@ class PostgresOperationsTest {
         PostgresBinaries binaries = PostgresBinaries.find("bundled", major -> true, version);
 
         assertThat(binaries.template().resolve("PG_VERSION")).hasContent(Integer.toString(version.major()));
-        assertThatThrownBy(() -> binaries.client("pg_dump")).isInstanceOf(TestAbortedException.class);
+        assertThatThrownBy(() -> binaries.client("no_such_program")).isInstanceOf(TestAbortedException.class);
     }
 
     @Test
