@@ -7,6 +7,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.FinishableRun;
+import io.distsync.internal.recipe.RunState;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One attempt on this node: it claims a slot, calls the task on a callback thread, and records the outcome. */
-final class JobAttempt implements JobRun, FinishableRun {
+final class JobAttempt implements JobRun, FinishableRun, RunState {
 
     /*
      * Threads. The driver's mailbox claims, stops and records. The monitor guards the fields that the task's thread shares with it,
@@ -151,7 +152,7 @@ final class JobAttempt implements JobRun, FinishableRun {
         stopIfInvalid();
         working = false;
         if (stop != null) {
-            return new Ending(stop.outcome(), stop.detail(), context.clock().stamp());
+            return ending(stop.outcome(), stop.detail());
         }
         if (failure != null) {
             return ending(draining ? JobOutcome.INTERRUPTED : JobOutcome.FAILED, failure.toString());
@@ -237,7 +238,7 @@ final class JobAttempt implements JobRun, FinishableRun {
     }
 
     private Ending ending(JobOutcome outcome, String detail) {
-        return new Ending(outcome, detail, context.clock().stamp());
+        return new Ending(outcome, detail, context.clock().stamp(), skipReason);
     }
 
     private JobOptions options() {
@@ -263,8 +264,19 @@ final class JobAttempt implements JobRun, FinishableRun {
             throw new NotAppliedException(
                     "attempt " + attempt() + " of " + slot + " is no longer valid, so its transaction must roll back");
         }
+        Version unfinished = joined ? token : null;
         joined = true;
-        return new Finish(slot.key(Slot.STATE), SlotWriter.finished(token));
+        return new Finish(slot.key(Slot.STATE), SlotWriter.finished(token), unfinished);
+    }
+
+    @Override
+    public boolean isSkipped() {
+        return skipReason != null;
+    }
+
+    @Override
+    public boolean isDraining() {
+        return draining;
     }
 
     @Override

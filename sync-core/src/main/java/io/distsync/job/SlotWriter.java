@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,12 +55,26 @@ final class SlotWriter {
         }
     }
 
-    /** The outcome of an attempt, and its time by the store's clock. */
-    record Ending(JobOutcome outcome, String detail, long stamp) {
+    /**
+     * The outcome of an attempt, and its time by the store's clock.
+     *
+     * @param skipReason the reason of a task that has skipped its run in a transaction
+     */
+    record Ending(
+            JobOutcome outcome,
+            String detail,
+            long stamp,
+            @Nullable String skipReason) {
+
+        Ending(JobOutcome outcome, String detail, long stamp) {
+            this(outcome, detail, stamp, null);
+        }
 
         /** Returns the ending of an attempt whose transaction has committed. */
         Ending committed() {
-            return new Ending(JobOutcome.SUCCEEDED, "", stamp);
+            return skipReason == null
+                    ? new Ending(JobOutcome.SUCCEEDED, "", stamp)
+                    : new Ending(JobOutcome.SKIPPED, skipReason, stamp);
         }
     }
 

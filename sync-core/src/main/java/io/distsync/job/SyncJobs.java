@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class SyncJobs implements AutoCloseable {
     private final JobDriver driver;
     private final JobCommands commands;
     private final Duration stopTimeout;
+    private final UnaryOperator<JobTask> decorator;
     private final Set<String> names = new HashSet<>();
     private volatile boolean closed;
 
@@ -71,6 +73,7 @@ public final class SyncJobs implements AutoCloseable {
         driver = new JobDriver(context, builder.concurrency);
         commands = new JobCommands(context, driver);
         stopTimeout = builder.stopTimeout;
+        decorator = builder.decorator;
     }
 
     /** Creates started jobs with default settings. The caller closes the jobs first and then the service. */
@@ -114,13 +117,13 @@ public final class SyncJobs implements AutoCloseable {
     private synchronized void add(
             String name, JobSchedule schedule, JobOptions options, @Nullable ShardGroup group, JobTask task) {
         JobRule rule = new JobRule(schedule, Objects.requireNonNull(options, "options"));
-        Objects.requireNonNull(task, "task");
+        JobTask decorated = decorator.apply(Objects.requireNonNull(task, "task"));
         var unused = rule.define(null, JobSchedule.NEVER, context.clock().now());
         if (!names.add(check(name))) {
             throw new IllegalArgumentException("job '" + Text.quote(name) + "' is already scheduled on this node");
         }
-        LocalJob job =
-                new LocalJob(name, rule, task, group, context.runtime().time().nanos());
+        LocalJob job = new LocalJob(
+                name, rule, decorated, group, context.runtime().time().nanos());
         context.mailbox().post(() -> driver.add(job));
     }
 
@@ -285,6 +288,7 @@ public final class SyncJobs implements AutoCloseable {
         private int concurrency = 8;
         private Duration stopTimeout = Duration.ofSeconds(20);
         private JobMetrics metrics = JobMetrics.NONE;
+        private UnaryOperator<JobTask> decorator = UnaryOperator.identity();
         private boolean started = true;
 
         private Builder(SyncService service) {
@@ -348,6 +352,12 @@ public final class SyncJobs implements AutoCloseable {
         /** Sets the receiver of outcomes. */
         public Builder metrics(JobMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
+            return this;
+        }
+
+        /** Sets a function that wraps the task of each job when it is scheduled, for example in a trace. */
+        public Builder decorator(UnaryOperator<JobTask> value) {
+            decorator = Objects.requireNonNull(value, "decorator");
             return this;
         }
 

@@ -19,7 +19,9 @@ import io.distsync.job.JobRun;
 import io.distsync.lease.FencingToken;
 import io.distsync.transaction.JoinedCalls.Access;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -32,6 +34,7 @@ final class DefaultSyncTransaction implements SyncTransaction {
 
     private final SyncService service;
     private final JoinedCalls calls;
+    private final Set<JobRun> finished = new HashSet<>();
 
     DefaultSyncTransaction(SyncService service, JoinedCalls calls) {
         this.service = service;
@@ -106,7 +109,12 @@ final class DefaultSyncTransaction implements SyncTransaction {
             throw new IllegalArgumentException(run + " does not come from the jobs of this transaction's SyncService");
         }
         FinishableRun.Finish finish = finishable.prepareFinish();
-        calls.fence(finishable.map().topic().name(), finish.fence(), finish.value());
+        String topic = finishable.map().topic().name();
+        if (!finished.contains(run) && finish.unfinished() != null) {
+            calls.fence(topic, finish.fence(), finish.unfinished());
+        }
+        calls.fence(topic, finish.fence(), finish.value());
+        finished.add(run);
     }
 
     @Override

@@ -145,8 +145,8 @@ public interface SyncTransaction {
      * repeated, whatever happens to the node. If it rolls back, the attempt has failed. Call this method last, on the task's
      * thread or before the task returns. It locks no topic, so it works at every isolation level.
      *
-     * @throws io.distsync.error.NotAppliedException if the attempt is no longer valid, or another node has ended it. The caller
-     *     must roll back
+     * @throws io.distsync.error.NotAppliedException if the attempt is no longer valid, or if another node or an earlier
+     *     transaction has ended it. The caller must roll back
      * @throws IllegalArgumentException if the run does not come from the jobs of this transaction's service
      */
     default void finish(JobRun run) {

@@ -190,6 +190,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.schedule_failed",
             Level.ERROR,
             "the function of a schedule threw, so this node does not run the job"),
+    JOBS_SHARED(
+            "sync.jobs.shared",
+            Level.WARN,
+            "an application with another name ran a job of this one, and `sync.jobs.namespace` is not set"),
     JOBS_WRITE_FAILED(
             "sync.jobs.write_failed", Level.WARN, "a job could not be registered or claimed; the node retries"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),

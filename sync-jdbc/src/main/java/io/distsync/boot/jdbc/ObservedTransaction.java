@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -26,6 +28,8 @@ import org.springframework.util.ClassUtils;
 /** One physical Spring transaction. It passes its savepoints and its end to the services that have joined it, if any. */
 final class ObservedTransaction implements TransactionSynchronization {
 
+    private static final Logger log = LoggerFactory.getLogger(ObservedTransaction.class);
+
     private static final boolean JPA_PRESENT = ClassUtils.isPresent(
                     "org.springframework.orm.jpa.JpaTransactionManager", ObservedTransaction.class.getClassLoader())
             && ClassUtils.isPresent("jakarta.persistence.EntityManager", ObservedTransaction.class.getClassLoader());
@@ -34,6 +38,7 @@ final class ObservedTransaction implements TransactionSynchronization {
     private final DefaultTransactionStatus status;
     private final Consumer<NotAppliedException> lossListener;
     private final Map<Participation.Factory, Participation> participations = new HashMap<>(1);
+    private Runnable lastStep = () -> {};
     private boolean suspended;
     private boolean ending;
     private boolean flushed;
@@ -79,6 +84,37 @@ final class ObservedTransaction implements TransactionSynchronization {
         return participations
                 .computeIfAbsent(factory, absent -> factory.join(this))
                 .transaction();
+    }
+
+    /**
+     * Makes a step the last one before the commit, unless the store cannot join this transaction. The store joins only then, so
+     * its idle timeout does not apply to the earlier work.
+     */
+    void endWith(Participation.Factory factory, Consumer<SyncTransaction> step) {
+        lastStep = () -> tryJoin(factory).ifPresent(participation -> {
+            status.flush();
+            step.accept(participation.transaction());
+        });
+    }
+
+    /** Lets this transaction only roll back, unless it is certain that the store cannot join it. */
+    void rollBackIfJoinable(Participation.Factory factory) {
+        try {
+            tryJoin(factory).ifPresent(participation -> status.setRollbackOnly());
+        } catch (RuntimeException e) {
+            log.debug("Failed to identify the database of a transaction", e);
+            status.setRollbackOnly();
+        }
+    }
+
+    private Optional<Participation> tryJoin(Participation.Factory factory) {
+        try {
+            return status.isReadOnly()
+                    ? Optional.empty()
+                    : Optional.of(participations.computeIfAbsent(factory, absent -> factory.join(this)));
+        } catch (IllegalTransactionStateException otherDatabase) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the connection that this transaction's manager will commit. */
@@ -139,6 +175,7 @@ final class ObservedTransaction implements TransactionSynchronization {
     void verify() {
         ending = true;
         if (!status.isGlobalRollbackOnly()) { // JPA attempts the commit in order to report the rollback.
+            lastStep.run();
             participations.values().forEach(Participation::beforeCommit);
         }
     }

@@ -5,6 +5,7 @@ import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.InvalidationOutbox;
+import io.distsync.boot.autoconfigure.job.JobTransactions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -37,21 +38,33 @@ public final class SyncTransactionsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    SyncTransactions syncTransactions(
+    SyncTransactions syncTransactions(JoinedStore syncJoinedStore) {
+        return new DefaultSyncTransactions(syncJoinedStore.service(), syncJoinedStore.factory());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    JobTransactions syncJobTransactions(JoinedStore syncJoinedStore) {
+        return new JoinedJobs(syncJoinedStore);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    JoinedStore syncJoinedStore(
             SyncService service,
             ObjectProvider<JdbcSyncBackend> jdbc,
             ObjectProvider<LocalSyncBackend> local,
             ApplicationContext context) {
         for (JdbcSyncBackend backend : jdbc) {
             if (service.uses(backend)) {
-                return new DefaultSyncTransactions(service, owner -> Participation.inDatabase(service, backend, owner));
+                return new JoinedStore(service, owner -> Participation.inDatabase(service, backend, owner));
             }
         }
         for (LocalSyncBackend backend : local) {
             if (service.uses(backend) && context.containsBean(TEST_STORE)) {
-                return new DefaultSyncTransactions(service, owner -> Participation.inMemory(service, backend, owner));
+                return new JoinedStore(service, owner -> Participation.inMemory(service, backend, owner));
             }
         }
-        return new DefaultSyncTransactions(service, null);
+        return new JoinedStore(service, null);
     }
 }

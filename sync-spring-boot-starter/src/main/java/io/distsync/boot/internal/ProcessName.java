@@ -23,9 +23,18 @@ public final class ProcessName {
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElseGet(() -> Host.NAME);
-        return environment.getProperty("spring.application.name", "application")
+        return application(environment)
                 + (host.isEmpty() ? "" : "@" + host)
                 + ":" + ProcessHandle.current().pid();
+    }
+
+    /** Returns whether the name is that of a process of this application. */
+    public static boolean isOfApplication(String name, Environment environment) {
+        return name.startsWith(application(environment) + "@") || name.startsWith(application(environment) + ":");
+    }
+
+    private static String application(Environment environment) {
+        return environment.getProperty("spring.application.name", "application");
     }
 
     /** Asks the operating system once. {@code InetAddress.getLocalHost()} would resolve the name, which can take seconds. */

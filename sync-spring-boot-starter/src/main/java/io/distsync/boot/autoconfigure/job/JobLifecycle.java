@@ -21,7 +21,7 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextC
     private final ApplicationContext context;
     private final boolean enabled;
     private volatile boolean running;
-    private volatile boolean accepting;
+    private boolean accepting;
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
     JobLifecycle(SyncJobs jobs, ApplicationContext context, boolean enabled) {
@@ -72,11 +72,6 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextC
             stopped = Objects.requireNonNullElse(jobs.stop(), stopped);
         }
         return stopped;
-    }
-
-    /** Returns whether new runs may start. */
-    boolean isAccepting() {
-        return accepting;
     }
 
     @Override

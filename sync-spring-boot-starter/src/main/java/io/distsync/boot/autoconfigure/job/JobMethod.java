@@ -6,11 +6,13 @@ import io.distsync.job.JobRun;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -50,16 +52,30 @@ record JobMethod(String beanName, Class<?> beanType, Method method, InterceptedM
         }
     }
 
-    /** Verifies that no advice lies between the job's interceptor and the body, as it does in a proxy of a frozen proxy. */
+    MergedAnnotations annotations() {
+        return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+    }
+
+    /** Verifies that the proxy of the bean has the advice on which the job relies. */
     void checkProxy(Object bean) {
-        Object innermost = bean;
-        while (AopProxyUtils.getSingletonTarget(innermost) instanceof Advised inner) {
-            innermost = inner;
+        if (!(bean instanceof Advised) || bean instanceof ScopedObject) {
+            return;
         }
-        if (innermost instanceof Advised proxy && !(bean instanceof ScopedObject) && !BodyInterceptor.isIn(proxy)) {
+        List<Advised> proxies = Stream.iterate(bean, Advised.class::isInstance, AopProxyUtils::getSingletonTarget)
+                .map(Advised.class::cast)
+                .toList();
+        if (!BodyInterceptor.isIn(proxies.get(proxies.size() - 1))) {
             throw described.invalid(
                     "belongs to a proxy that hides whether the method has run.",
                     "Move the method to an ordinary bean, which can call this one.");
+        }
+        if (annotations().isPresent(FormerLock.SCHEDULER_LOCK)
+                && proxies.stream()
+                        .flatMap(proxy -> Stream.of(proxy.getAdvisors()))
+                        .noneMatch(advisor -> advisor.getClass().getName().startsWith("net.javacrumbs.shedlock."))) {
+            throw described.invalid(
+                    "has @SchedulerLock, but ShedLock does not intercept it, so old nodes would not be excluded.",
+                    "Use @EnableSchedulerLock with the intercept mode PROXY_METHOD, or remove @SchedulerLock.");
         }
     }
 }

@@ -5,29 +5,31 @@ import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.method.BeanMethods;
-import io.distsync.boot.internal.method.JobCall;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
 import io.distsync.shard.ShardGroup;
+import io.distsync.time.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 
 /** Validates and schedules the {@link SyncJob} methods of the context after all singletons are created. */
-final class JobScanner implements SmartInitializingSingleton {
+final class JobScanner implements SmartInitializingSingleton, DisposableBean {
 
     private final ConfigurableListableBeanFactory beans;
     private final SyncJobs jobs;
     private final JobAttributes.Defaults defaults;
     private final Map<String, JobMethod> methods = new HashMap<>();
+    private volatile @Nullable ForeignRuns foreignRuns;
 
     JobScanner(ConfigurableListableBeanFactory beans, SyncJobs jobs, JobAttributes.Defaults defaults) {
         this.beans = beans;
@@ -43,6 +45,18 @@ final class JobScanner implements SmartInitializingSingleton {
                     new JobMethod(beanName, type, method, described),
                     new JobAttributes(described, annotation, new EmbeddedValueResolver(beans), defaults));
         });
+        SyncJobsProperties properties = defaults.properties();
+        if (!methods.isEmpty() && properties.enabled() && properties.namespace() == null && defaults.clustered()) {
+            foreignRuns =
+                    new ForeignRuns(jobs, beans.getBean(Environment.class), Scheduler.threaded("distsync-jobs-check"));
+        }
+    }
+
+    @Override
+    public void destroy() {
+        if (foreignRuns != null) {
+            foreignRuns.close();
+        }
     }
 
     private void add(JobMethod method, JobAttributes attributes) {
@@ -60,8 +74,12 @@ final class JobScanner implements SmartInitializingSingleton {
         if (beans.isSingleton(method.beanName())) { // A lazy bean must fail now, instead of at its first run.
             method.checkProxy(beans.getBean(method.beanName()));
         }
-        JobTask task = run ->
-                new JobCall(run, method.method(), MethodInvocation::proceed).invoke(beans.getBean(method.beanName()));
+        JobTask task = new MethodTask(
+                method,
+                beans,
+                jobs,
+                beans.getBeanProvider(JobTransactions.class).getIfAvailable(),
+                FormerLock.of(method, attributes, beans).orElse(null));
         try {
             if (group == null) {
                 jobs.schedule(name, schedule, options, task);

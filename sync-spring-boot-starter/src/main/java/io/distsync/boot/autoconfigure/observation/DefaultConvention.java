@@ -1,11 +1,16 @@
 package io.distsync.boot.autoconfigure.observation;
 
+import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.ATTEMPT;
 import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.CALLS;
+import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.DUE;
+import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.JOB;
 import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.LISTENER;
 import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.OPERATION;
 import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.OUTCOME;
+import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.SHARD;
 import static io.distsync.boot.autoconfigure.observation.SyncObservation.Key.TOPIC;
 
+import io.distsync.job.JobRun;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
@@ -39,6 +44,21 @@ record DefaultConvention<C extends Observation.Context>(
             ListenerContext.class,
             context -> KeyValues.empty(),
             context -> KeyValues.of(TOPIC.withValue(context.topic()), LISTENER.withValue(context.listener())));
+
+    static final DefaultConvention<JobContext> JOB_ATTEMPT = new DefaultConvention<>(
+            SyncObservation.JOB,
+            JobContext.class,
+            context -> KeyValues.of(outcome(context.outcome())),
+            context -> describe(context.run()));
+
+    private static KeyValues describe(JobRun run) {
+        return KeyValues.of(
+                JOB.withValue(run.job()),
+                DUE.withValue(run.due().toString()),
+                ATTEMPT.withValue(String.valueOf(run.attempt())),
+                SHARD.withValue(
+                        run.shard().map(shard -> String.valueOf(shard.index())).orElse("none")));
+    }
 
     private static KeyValue outcome(@Nullable String outcome) {
         return OUTCOME.withValue(outcome == null ? "none" : outcome);

@@ -2,6 +2,9 @@ package io.distsync.boot.autoconfigure.observation;
 
 import io.distsync.SyncTracing;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.internal.recipe.RunState;
+import io.distsync.job.JobRun;
+import io.distsync.job.JobTask;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Map;
@@ -11,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates observations for calls, commits and listeners, unless the owner of the topic excludes them with a {@link
+ * Creates observations for calls, commits, listeners and jobs, unless the owner of the topic excludes them with a {@link
  * Trait}. An exception from a handler affects only its observation.
  */
 final class ObservationSyncTracing implements SyncTracing {
@@ -60,6 +63,35 @@ final class ObservationSyncTracing implements SyncTracing {
         } finally {
             stop(observation);
         }
+    }
+
+    /** Returns a task that runs the given one in an observation. */
+    JobTask observed(JobTask task) {
+        return run -> {
+            JobContext context = new JobContext(run);
+            Observation observation =
+                    startOrNoop(() -> Observation.start(null, DefaultConvention.JOB_ATTEMPT, () -> context, registry));
+            Throwable failure = null;
+            try {
+                observation.<Exception>scopedChecked(() -> task.run(run));
+            } catch (Throwable e) {
+                failure = e;
+                throw e;
+            } finally {
+                context.end(outcome(run, failure));
+                end(observation, failure);
+            }
+        };
+    }
+
+    private static String outcome(JobRun run, @Nullable Throwable failure) {
+        if (!run.isValid()) {
+            return "aborted";
+        }
+        if (failure != null) {
+            return run instanceof RunState state && state.isDraining() ? "aborted" : "failed";
+        }
+        return run instanceof RunState state && state.isSkipped() ? "skipped" : "succeeded";
     }
 
     private static Observation startOrNoop(Supplier<Observation> observation) {

@@ -4,7 +4,7 @@ import io.micrometer.common.docs.KeyName;
 import io.micrometer.observation.docs.ObservationDocumentation;
 
 /**
- * The definitions of all observations. Topic and listener names have high cardinality, so they appear only on spans.
+ * The definitions of all observations. Topic, listener and job names have high cardinality, so they appear only on spans.
  */
 public enum SyncObservation implements ObservationDocumentation {
 
@@ -15,14 +15,17 @@ public enum SyncObservation implements ObservationDocumentation {
     COMMIT("sync.commit", "sync commit"),
 
     /** A listener call. */
-    LISTENER("sync.listener", "sync listener");
+    LISTENER("sync.listener", "sync listener"),
+
+    /** One attempt of a job. */
+    JOB("sync.job", "sync job");
 
     /** The key names of the observations. */
     public enum Key implements KeyName {
         /** The operation: {@code update}, {@code send}, {@code delete}, {@code compare_and_set} or {@code commit}. */
         OPERATION("operation"),
 
-        /** The outcome of the call or commit. */
+        /** The outcome of the call, commit or attempt. */
         OUTCOME("outcome"),
 
         /** The name of the topic. */
@@ -32,7 +35,19 @@ public enum SyncObservation implements ObservationDocumentation {
         CALLS("sync.calls"),
 
         /** The name of the listener. */
-        LISTENER("sync.listener.name");
+        LISTENER("sync.listener.name"),
+
+        /** The name of the job. */
+        JOB("sync.job.name"),
+
+        /** The due time of the run. */
+        DUE("sync.job.due"),
+
+        /** The number of the attempt, from 1. */
+        ATTEMPT("sync.job.attempt"),
+
+        /** The index of the shard, or {@code none}. */
+        SHARD("sync.job.shard");
 
         private final String key;
 
@@ -68,7 +83,7 @@ public enum SyncObservation implements ObservationDocumentation {
     public KeyName[] getLowCardinalityKeyNames() {
         return switch (this) {
             case UPDATE -> new KeyName[] {Key.OPERATION, Key.OUTCOME};
-            case COMMIT -> new KeyName[] {Key.OUTCOME};
+            case COMMIT, JOB -> new KeyName[] {Key.OUTCOME};
             case LISTENER -> new KeyName[0];
         };
     }
@@ -79,6 +94,7 @@ public enum SyncObservation implements ObservationDocumentation {
             case UPDATE -> new KeyName[] {Key.TOPIC};
             case COMMIT -> new KeyName[] {Key.TOPIC, Key.CALLS};
             case LISTENER -> new KeyName[] {Key.TOPIC, Key.LISTENER};
+            case JOB -> new KeyName[] {Key.JOB, Key.DUE, Key.ATTEMPT, Key.SHARD};
         };
     }
 }

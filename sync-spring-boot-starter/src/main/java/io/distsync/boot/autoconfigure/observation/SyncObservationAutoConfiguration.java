@@ -4,6 +4,7 @@ import io.distsync.SyncTracing;
 import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.JobsCustomizer;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
@@ -32,6 +33,11 @@ public final class SyncObservationAutoConfiguration {
     @ConditionalOnMissingBean(SyncTracing.class)
     ObservationSyncTracing syncTracing(ObservationRegistry registry) {
         return new ObservationSyncTracing(registry);
+    }
+
+    @Bean
+    JobsCustomizer syncJobTracing(ObservationRegistry registry) {
+        return jobs -> jobs.decorator(new ObservationSyncTracing(registry)::observed);
     }
 
     /** Without a tracer, observations are off by default, because the meters provide the same data at a lower cost. */

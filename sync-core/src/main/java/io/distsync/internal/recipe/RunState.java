@@ -1,0 +1,11 @@
+package io.distsync.internal.recipe;
+
+/** The state of a job's run that the code around its task needs, without a public method in that run. */
+public interface RunState {
+
+    /** Returns whether the task has skipped the run. */
+    boolean isSkipped();
+
+    /** Returns whether a shutdown has begun, so that an exception hands the run over instead of failing it. */
+    boolean isDraining();
+}

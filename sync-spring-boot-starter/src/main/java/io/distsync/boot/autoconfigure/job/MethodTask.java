@@ -1,0 +1,101 @@
+package io.distsync.boot.autoconfigure.job;
+
+import io.distsync.boot.internal.method.JobCall;
+import io.distsync.error.SyncException;
+import io.distsync.internal.recipe.RunState;
+import io.distsync.job.JobRun;
+import io.distsync.job.JobStatus;
+import io.distsync.job.JobTask;
+import io.distsync.job.SyncJobs;
+import io.distsync.lock.LockNotAcquiredException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+
+/** Runs the method of a job. It returns normally only if the body has completed, or if it has skipped the run. */
+record MethodTask(
+        JobMethod method,
+        BeanFactory beans,
+        SyncJobs jobs,
+        @Nullable JobTransactions transactions,
+        @Nullable FormerLock lock)
+        implements JobTask {
+
+    private static final Logger log = LoggerFactory.getLogger(MethodTask.class);
+
+    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+
+    @Override
+    public void run(JobRun run) throws Exception {
+        Object bean = beans.getBean(method.beanName());
+        method.checkProxy(bean);
+        if (lock != null) {
+            callUnderLock(run, bean, lock);
+        } else if (!call(run, bean)) {
+            throw new IllegalStateException("an advice has returned without calling "
+                    + method.described().place() + " on the job's thread");
+        }
+    }
+
+    /** Returns whether the call has reached the body. */
+    private boolean call(JobRun run, Object bean) throws Exception {
+        BodyTransaction transaction = new BodyTransaction(run, transactions);
+        JobCall call = new JobCall(run, method.method(), transaction);
+        try {
+            call.invoke(bean);
+        } catch (LockNotAcquiredException e) {
+            if (lock == null || call.hasEntered()) {
+                throw e;
+            }
+        }
+        if (transaction.isUncommitted() && !(run instanceof RunState state && state.isSkipped())) {
+            throw new IllegalStateException(
+                    "the transaction of " + method.described().place() + " has rolled back");
+        }
+        return call.hasEntered();
+    }
+
+    /** Calls the method until it gets its lock, unless a node without the job evidently does the work of this due time. */
+    private void callUnderLock(JobRun run, Object bean, FormerLock former) throws Exception {
+        // Old nodes know neither requests nor repeats, and never work on a shard of this node.
+        boolean skippable = run.attempt() == 1 && !run.isManual() && run.shard().isEmpty();
+        long startNanos = System.nanoTime();
+        Duration calledAfter = Duration.ZERO;
+        Optional<Duration> ownHold = Optional.empty();
+        for (long pause = FIRST_PAUSE_MILLIS; !call(run, bean); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+            if (skippable) {
+                ownHold = ownHold.or(() -> ownHold(run, former));
+                if (ownHold.isPresent() && calledAfter.compareTo(ownHold.get()) >= 0) {
+                    run.skip(FormerLock.BUSY);
+                    return;
+                }
+            }
+            Thread.sleep(pause);
+            if (!run.isValid() || (run instanceof RunState state && state.isDraining())) {
+                throw new InterruptedException("the attempt has ended while it waited for the lock of its method");
+            }
+            calledAfter = Duration.ofNanos(System.nanoTime() - startNanos);
+        }
+    }
+
+    /** Returns how long after the start of the attempt an earlier one may hold the lock, or nothing if that is unknown. */
+    private Optional<Duration> ownHold(JobRun run, FormerLock former) {
+        try {
+            Instant until = former.heldUntil(jobs.history(run.job()));
+            return jobs.fetchStatus().stream()
+                    .filter(status -> status.name().equals(run.job()))
+                    .flatMap(status -> status.running().stream())
+                    .map(JobStatus.Running::started)
+                    .findFirst()
+                    .map(started -> Duration.between(started, until));
+        } catch (SyncException e) {
+            log.debug("Failed to read the history of {}", run, e);
+            return Optional.empty();
+        }
+    }
+}
