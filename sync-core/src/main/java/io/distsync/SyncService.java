@@ -59,7 +59,7 @@ public final class SyncService implements AutoCloseable {
     private final ConcurrentHashMap<Class<?>, TopicRuntime<?>> byClass = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private SyncService(ServiceContext context, Codec codec, boolean ownsBackend) {
+    SyncService(ServiceContext context, Codec codec, boolean ownsBackend) {
         this.codec = codec;
         this.context = context;
         this.ownsBackend = ownsBackend;

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 final class JobAttempt implements JobRun, FinishableRun, RunState {
 
     /*
-     * Threads. The driver's mailbox claims, stops and records. The monitor guards the fields that the task's thread shares with it,
-     * so that an interrupt never reaches that thread after the task has returned.
+     * Threads. The driver's mailbox claims, stops and records. The monitor guards the task's thread, so that an interrupt never
+     * reaches it after the task has returned. It is not held during a validity check of a lease, which can run a mailbox.
      */
 
     private static final Logger log = LoggerFactory.getLogger(JobAttempt.class);
@@ -100,7 +100,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     private void limitTime(Duration limit) {
         deadlineNanos = context.runtime().time().nanos() + limit.toNanos();
         limitTimer = context.timers().schedule(limit, () -> {
-            stopIfInvalid();
+            timeOut();
             limitTimer = context.timers().schedule(options().lease(), () -> record(Objects.requireNonNull(stop)));
         });
     }
@@ -139,15 +139,19 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         }
     }
 
-    private synchronized boolean enter() {
+    private boolean enter() {
         working = true;
-        thread = Thread.currentThread();
+        setThread(Thread.currentThread());
         return !draining && isValid();
     }
 
+    private synchronized void setThread(@Nullable Thread value) {
+        thread = value;
+    }
+
     /** A task that has lost its validity may have returned because of that, so only a valid attempt succeeds. */
-    private synchronized Ending exit(@Nullable Throwable failure) {
-        thread = null;
+    private Ending exit(@Nullable Throwable failure) {
+        setThread(null);
         Thread.interrupted();
         stopIfInvalid();
         working = false;
@@ -174,13 +178,17 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
             return;
         }
         if (isPastDeadline()) {
-            Duration limit = options().timeLimit().orElseThrow();
-            stop(JobOutcome.TIMED_OUT, "the time limit of " + Text.of(limit) + " has elapsed");
+            timeOut();
         } else if (!lease.isValid()) {
             stop(JobOutcome.LOST, "the lease is lost");
         } else if (!hasShard()) {
             stop(JobOutcome.INTERRUPTED, "the shard is lost");
         }
+    }
+
+    private void timeOut() {
+        Duration limit = options().timeLimit().orElseThrow();
+        stop(JobOutcome.TIMED_OUT, "the time limit of " + Text.of(limit) + " has elapsed");
     }
 
     /** Ends the validity and interrupts the task. The first reason becomes the outcome. */
@@ -210,7 +218,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
                         : writer.end(claimed(), version, ending, needsFence(ending)))
                 .whenComplete((current, failure) -> {
                     if (failure != null && !context.runtime().service().isClosed()) {
-                        log.debug("Failed to record the outcome of {}", slot, failure);
+                        SlotWriter.logFailure(slot.job(), retry + 1, failure);
                         context.timers().schedule(BACKOFF.delay(retry), () -> record(ending, retry + 1));
                         return;
                     }
@@ -260,12 +268,12 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
 
     @Override
     public Finish prepareFinish() {
+        Version unfinished = joined ? token : null;
+        joined = true; // Before the check, so that a task that returns on another thread sees it or fails the check.
         if (!isValid()) {
             throw new NotAppliedException(
                     "attempt " + attempt() + " of " + slot + " is no longer valid, so its transaction must roll back");
         }
-        Version unfinished = joined ? token : null;
-        joined = true;
         return new Finish(slot.key(Slot.STATE), SlotWriter.finished(token), unfinished);
     }
 

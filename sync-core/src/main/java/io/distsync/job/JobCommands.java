@@ -90,15 +90,15 @@ final class JobCommands {
         JobClock clock = context.clock();
         AtomicBoolean known = new AtomicBoolean();
         await(inMailbox(done -> {
-            Consumer<Boolean> onResult = confirmed -> {
-                known.set(confirmed || clock.problem() != null);
-                done.complete(null);
-            };
             if (clock.isConfirmed()) {
-                onResult.accept(true);
-            } else {
-                clock.compare(context.mailbox(), onResult);
+                known.set(true);
+                done.complete(null);
+                return;
             }
+            ClockCheck.compare(context, failure -> {
+                known.set(failure == null && (clock.isSteady() || clock.problem() != null));
+                done.complete(null);
+            });
         }));
         return known.get();
     }

@@ -3,18 +3,19 @@ package io.distsync.job;
 import static io.distsync.job.JobSchedule.NEVER;
 
 import io.distsync.internal.concurrent.Backoff;
-import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.job.StoredJobEntry.Definition;
+import io.distsync.shard.Shard;
+import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Waits with one timer for the next job that needs a commit, and starts one step for it. */
 final class JobDriver implements JobView.Observer {
@@ -39,8 +38,6 @@ final class JobDriver implements JobView.Observer {
      * Threads. The mailbox calls all methods.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(JobDriver.class);
-
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     /** The longest sleep. Timers follow the monotonic clock, so the driver must look whether the wall clock has jumped. */
@@ -52,6 +49,7 @@ final class JobDriver implements JobView.Observer {
     private final Context context;
     private final int concurrency;
     private final JobView view;
+    private final ClockCheck clockCheck;
     private final Map<String, LocalJob> jobs = new HashMap<>();
     private final Agenda<String> agenda = new Agenda<>();
     private final Set<String> unregistered = new LinkedHashSet<>();
@@ -61,9 +59,7 @@ final class JobDriver implements JobView.Observer {
     private final List<Condition> conditions = new ArrayList<>();
     private Scheduler.Cancellable timer = () -> {};
     private boolean started;
-    private boolean comparingClocks;
     private boolean checkingShards;
-    private int clockRetries;
     private long stepCount;
 
     /** A step in progress, or the back-off after it. */
@@ -79,6 +75,7 @@ final class JobDriver implements JobView.Observer {
         this.context = context;
         this.concurrency = concurrency;
         this.view = new JobView(context.map(), context.mailbox(), this);
+        this.clockCheck = new ClockCheck(context, this::advance);
     }
 
     JobView view() {
@@ -122,7 +119,7 @@ final class JobDriver implements JobView.Observer {
         Scheduler.Cancellable interrupt = context.timers().schedule(timeout, () -> interrupt(running));
         Scheduler.Cancellable abandon =
                 context.timers().schedule(timeout.plus(CloseAwaiter.STORE_TIMEOUT), () -> stopped.complete(null));
-        when(() -> running.stream().noneMatch(attempts::containsValue), stopped);
+        when(() -> running.stream().noneMatch(attempt -> attempt.equals(attempts.get(attempt.job()))), stopped);
         var unused = stopped.thenRun(() -> context.mailbox().post(() -> {
             interrupt.cancel();
             abandon.cancel();
@@ -173,7 +170,9 @@ final class JobDriver implements JobView.Observer {
                     && former.definition() != null
                     && view.job(job.name()).definition() == null) {
                 // The store has lost the job, so this node supplies the due times that it knows to be unfinished.
-                long age = Math.max(0, context.clock().now() - former.nextDue() + 1);
+                long since =
+                        former.firstUnfinishedDue() - 1 - job.rule().schedule().initialDelayMillis();
+                long age = Math.max(0, context.clock().now() - since);
                 job.markUnregistered(nanos() - TimeUnit.MILLISECONDS.toNanos(age));
             }
             noteChange(job.name());
@@ -248,9 +247,10 @@ final class JobDriver implements JobView.Observer {
 
     void refreshShards() {
         attempts.values().forEach(JobAttempt::stopIfInvalid);
+        Map<ShardGroup, List<Shard>> owned = new IdentityHashMap<>();
         for (LocalJob job : jobs.values()) {
             if (job.hasShards()) {
-                job.refreshShards(view.job(job.name()));
+                job.refreshShards(view.job(job.name()), group -> owned.computeIfAbsent(group, ShardGroup::owned));
                 updateAgenda(job.name());
             }
         }
@@ -261,7 +261,7 @@ final class JobDriver implements JobView.Observer {
         timer.cancel();
         if (started && !jobs.isEmpty()) {
             view.follow();
-            if (view.isLoaded() && !comparingClocks) {
+            if (view.isLoaded() && !clockCheck.isBusy()) {
                 startSteps();
             }
         }
@@ -270,14 +270,9 @@ final class JobDriver implements JobView.Observer {
     }
 
     private void startSteps() {
-        if (hasWork() && !context.clock().isConfirmed()) {
-            compareClocks();
-            return;
-        }
         long now = context.clock().now();
-        long stamp = context.clock().stamp();
-        if (!context.clock().isSteady()) { // The clock has jumped between the check and the readings.
-            compareClocks();
+        if (hasWork() && !context.clock().isConfirmed()) {
+            clockCheck.start();
             return;
         }
         while (!unregistered.isEmpty()) {
@@ -287,34 +282,17 @@ final class JobDriver implements JobView.Observer {
         }
         while (agenda.firstTime() <= now && attempts.size() < concurrency) {
             LocalJob job = Objects.requireNonNull(jobs.get(agenda.first()));
-            step(job, () -> act(job, now, stamp));
+            step(job, () -> act(job, now));
         }
         long sleep =
                 agenda.firstTime() <= now ? MAX_SLEEP_MILLIS : Math.min(MAX_SLEEP_MILLIS, agenda.firstTime() - now);
         timer = context.timers().schedule(Duration.ofMillis(sleep), this::advance);
     }
 
-    private void compareClocks() {
-        comparingClocks = true;
-        context.clock().compare(context.mailbox(), confirmed -> {
-            clockRetries = confirmed ? 0 : clockRetries + 1;
-            Runnable resume = () -> {
-                comparingClocks = false;
-                advance();
-            };
-            if (confirmed) {
-                resume.run();
-            } else {
-                context.timers().schedule(BACKOFF.delay(clockRetries - 1), resume);
-                advance();
-            }
-        });
-    }
-
     private CompletableFuture<?> register(LocalJob job, long now) {
         StoredJob stored = view.job(job.name());
         long since = context.clock().before(now, nanos() - job.knownSinceNanos());
-        long formerNextDue = stored.definition() == null ? NEVER : stored.nextDue();
+        long formerNextDue = stored.definition() == null ? NEVER : stored.firstUnfinishedDue();
         Definition definition = job.rule().define(stored.definition(), formerNextDue, since);
         String key = Slot.DEFINITION + job.name();
         return context.map()
@@ -322,18 +300,23 @@ final class JobDriver implements JobView.Observer {
                         commit.expect(key, stored.definitionVersion()).put(key, StoredJobEntry.of(definition)));
     }
 
-    private CompletableFuture<?> act(LocalJob job, long now, long stamp) {
+    private CompletableFuture<?> act(LocalJob job, long now) {
         StoredJob stored = view.job(job.name());
         Slot slot = job.firstSlot();
         Facts facts = stored.facts(slot);
+        if (job.rule().actionTime(facts) > now) { // Slots of another number of shards have done the work meanwhile.
+            job.planAll(stored);
+            return CompletableFuture.completedFuture(null);
+        }
         if (facts.state().claimed()) {
             return new SlotWriter(context, job.rule(), slot).recover(stored);
         }
         if (job.shard(slot).filter(shard -> !shard.isActive()).isPresent()) {
-            job.refreshShards(stored);
+            job.refreshShards(stored, ShardGroup::owned);
             return CompletableFuture.completedFuture(null);
         }
-        Transition transition = job.rule().start(facts, context.node(), now, stamp);
+        Transition transition =
+                job.rule().start(facts, context.node(), now, context.clock().stamp());
         if (!transition.state().claimed()) {
             return new SlotWriter(context, job.rule(), slot).start(stored, transition, List.of());
         }
@@ -359,13 +342,8 @@ final class JobDriver implements JobView.Observer {
             return;
         }
         int count = retries.merge(name, 1, Integer::sum);
-        if (failure != null && started && LogEvent.shouldLogOccurrence(count)) {
-            LogEvent.JOBS_WRITE_FAILED
-                    .on(log)
-                    .log(
-                            "Job '{}' waits, because this node cannot write its state: {}",
-                            Text.printable(name),
-                            Text.printable(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure))));
+        if (failure != null && started) {
+            SlotWriter.logFailure(name, count, failure);
         }
         step.backoff = context.timers().schedule(BACKOFF.delay(count - 1), () -> release(name));
         advance();

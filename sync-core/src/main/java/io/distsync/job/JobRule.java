@@ -30,6 +30,13 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         boolean isRequested() {
             return definition.requested() > progress.request();
         }
+
+        /** Returns the run of the slot, unless the slots of another number of shards have finished its due time. */
+        @Nullable
+        Run unfinishedRun() {
+            Run run = state.run();
+            return run == null || run.manual() || run.due() > progress.due() ? run : null;
+        }
     }
 
     /** The next state of a slot, and the item that the same commit adds to its history. */
@@ -39,7 +46,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
      * Returns the definition after a node has scheduled the job. Neither a new job nor a new schedule has a past. Only if the
      * former schedule has missed a due time, the new schedule catches up in its place.
      *
-     * @param formerNextDue the next due time by the stored schedule
+     * @param formerNextDue the first unfinished due time by the stored schedule
      */
     Definition define(@Nullable Definition stored, long formerNextDue, long now) {
         if (stored == null) {
@@ -48,7 +55,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         if (stored.schedule().equals(schedule.description())) {
             return stored;
         }
-        long since = formerNextDue > now ? now : stored.since();
+        long since = formerNextDue > now ? Math.max(now, stored.since()) : stored.since();
         return definition(since, stored.paused(), stored.requested());
     }
 
@@ -58,18 +65,19 @@ record JobRule(JobSchedule schedule, JobOptions options) {
 
     /** Returns the first due time of the schedule that is not finished. */
     long nextDue(long since, Progress progress) {
+        long last = Math.max(progress.due(), progress.ended());
         return switch (schedule.kind()) {
             case CALENDAR -> schedule.after(Math.max(since, progress.due()), 0);
             case RATE ->
                 progress.due() == 0 ? since : schedule.after(Math.max(since - 1, progress.due()), progress.due());
-            case DELAY -> progress.ended() == 0 ? since : Math.max(since, progress.ended() + schedule.periodMillis());
+            case DELAY -> last == 0 ? since : Math.max(since, last + schedule.periodMillis());
         };
     }
 
     /** Returns the time from which the slot needs a commit, or {@link JobSchedule#NEVER} if only a change can cause one. */
     long actionTime(Facts facts) {
-        Run run = facts.state().run();
-        if (run != null && run.node() != null) {
+        Run run = facts.unfinishedRun();
+        if (facts.state().claimed()) {
             return facts.leased() ? NEVER : 0;
         }
         if (facts.isRequested()) {
@@ -89,7 +97,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
      * @param stamp the time to record
      */
     Transition start(Facts facts, String node, long now, long stamp) {
-        Run run = facts.state().run();
+        Run run = facts.unfinishedRun();
         long requested = facts.definition().requested();
         Progress progress = facts.progress().max(new Progress(0, 0, requested));
         if (run != null) {
@@ -164,11 +172,12 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     }
 
     private @Nullable Run nextAttempt(Run run, JobOutcome outcome, long stamp) {
+        long atOnce = Math.min(run.due(), stamp); // The due time of a manual run comes from the clock of any node.
         return switch (outcome) {
             case FAILED, TIMED_OUT ->
                 run.failures() < options.retries() ? waiting(run, 1, 0, stamp + backoff(run.failures())) : null;
-            case LOST -> run.losses() < options.repeats() ? waiting(run, 0, 1, run.due()) : null;
-            case INTERRUPTED -> options.repeats() > 0 ? waiting(run, 0, 0, run.due()) : null;
+            case LOST -> run.losses() < options.repeats() ? waiting(run, 0, 1, atOnce) : null;
+            case INTERRUPTED -> options.repeats() > 0 ? waiting(run, 0, 0, atOnce) : null;
             case SUCCEEDED, SKIPPED, MISSED -> null;
         };
     }

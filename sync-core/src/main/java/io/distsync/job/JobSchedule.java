@@ -19,6 +19,7 @@ public final class JobSchedule {
     static final long NEVER = Long.MAX_VALUE;
 
     private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Instant LAST_INSTANT = Instant.ofEpochMilli(NEVER / 2);
     private static final int MAX_DESCRIPTION_LENGTH = 1_000;
 
     enum Kind {
@@ -136,6 +137,8 @@ public final class JobSchedule {
             throw new IllegalArgumentException("schedule '" + Text.quote(description)
                     + "' must return an instant after " + from + ", but returned " + next);
         }
-        return next == null ? NEVER : next.plusNanos(999_999).toEpochMilli();
+        return next == null || next.isAfter(LAST_INSTANT)
+                ? NEVER
+                : next.plusNanos(999_999).toEpochMilli();
     }
 }

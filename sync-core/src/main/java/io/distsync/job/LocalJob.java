@@ -7,8 +7,10 @@ import io.distsync.internal.message.Text;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ final class LocalJob {
     private final JobTask task;
     private final @Nullable ShardGroup group;
     private final Agenda<Slot> agenda = new Agenda<>();
+    private List<Shard> owned = List.of();
     private Map<Slot, Optional<Shard>> slots;
     private @Nullable String problem;
 
@@ -89,14 +92,16 @@ final class LocalJob {
         knownSinceNanos = sinceNanos;
     }
 
-    /** Adopts the shards that this node owns now. */
-    void refreshShards(StoredJob stored) {
-        if (group == null) {
+    /** Adopts the shards that this node owns now. The jobs of a group can share the function's result. */
+    void refreshShards(StoredJob stored, Function<ShardGroup, List<Shard>> ownedShards) {
+        List<Shard> current = group == null ? owned : ownedShards.apply(group);
+        if (current.equals(owned)) {
             return;
         }
+        owned = current;
         Map<Slot, Optional<Shard>> before = slots;
         slots = new LinkedHashMap<>();
-        group.owned().forEach(shard -> slots.put(new Slot(name, shard.count(), shard.index()), Optional.of(shard)));
+        owned.forEach(shard -> slots.put(new Slot(name, shard.count(), shard.index()), Optional.of(shard)));
         Stream.concat(before.keySet().stream(), slots.keySet().stream())
                 .filter(slot -> before.containsKey(slot) != slots.containsKey(slot))
                 .forEach(slot -> plan(slot, stored));

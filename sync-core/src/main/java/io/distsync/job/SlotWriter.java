@@ -194,6 +194,18 @@ final class SlotWriter {
         return reply;
     }
 
+    /** Logs some of the consecutive failures to write an entry of the job. */
+    static void logFailure(String job, int count, Throwable failure) {
+        if (LogEvent.shouldLogOccurrence(count)) {
+            LogEvent.JOBS_WRITE_FAILED
+                    .on(log)
+                    .log(
+                            "Job '{}' waits, because this node cannot write its state: {}",
+                            Text.printable(job),
+                            Text.printable(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure))));
+        }
+    }
+
     private void report(Transition transition) {
         if (transition.record() == null) {
             return;

@@ -3,6 +3,7 @@ package io.distsync.job;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.StoredJobEntry.Definition;
 import io.distsync.job.StoredJobEntry.Progress;
+import io.distsync.job.StoredJobEntry.Run;
 import io.distsync.job.StoredJobEntry.State;
 import io.distsync.version.Version;
 import java.util.Comparator;
@@ -148,10 +149,14 @@ final class StoredJob {
                 : Math.max(state.progress().due() < definition.firstDue() ? 0 : state.next(), definition.firstDue());
     }
 
-    /** Returns the earliest due time that has not started, by the stored schedule. The job must have a definition. */
-    long nextDue() {
+    /** Returns the earliest due time that is not finished, by the stored schedule. The job must have a definition. */
+    long firstUnfinishedDue() {
         return currentSlots().stream()
-                .mapToLong(slot -> storedNextDue(facts(slot)))
+                .map(this::facts)
+                .mapToLong(facts -> {
+                    Run run = facts.unfinishedRun();
+                    return run == null || run.manual() ? storedNextDue(facts) : run.due();
+                })
                 .min()
                 .orElseThrow();
     }

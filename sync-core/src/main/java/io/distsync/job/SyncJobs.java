@@ -11,7 +11,6 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
-import io.distsync.internal.service.RecipeMap;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ public final class SyncJobs implements AutoCloseable {
         SyncMap<StoredJobEntry> map =
                 runtime.service().map(Topic.of(OWNER.topicName(builder.namespace), StoredJobEntry.class));
         Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
-        JobClock clock = new JobClock(builder.clock, runtime.time(), RecipeMap.of(map), builder.maxClockSkew);
+        JobClock clock = new JobClock(builder.clock, runtime.time(), builder.maxClockSkew);
         Timers timers = new Timers(mailbox, runtime.scheduler());
         context = new Context(builder.node, runtime, map, mailbox, timers, clock, builder.metrics);
         driver = new JobDriver(context, builder.concurrency);
@@ -376,6 +376,12 @@ public final class SyncJobs implements AutoCloseable {
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
             runtime.scheduler(value);
+            return this;
+        }
+
+        /** Replaces the threads of the tasks, so that a test decides when they run. */
+        Builder callbackPool(ExecutorService value) {
+            runtime.callbackPool(() -> value);
             return this;
         }
 

@@ -54,6 +54,12 @@ public final class Dispatcher implements Executor {
         pool.setRejectedExecutionHandler((task, closed) -> drop(task));
     }
 
+    /** Creates a dispatcher on the given pool, so that a test decides when each task runs. */
+    public Dispatcher(ThreadPoolExecutor pool, Scheduler timer) {
+        this.pool = pool;
+        this.timer = timer;
+    }
+
     /** Runs the task asynchronously. Drops the task after {@link #close}. */
     @Override
     public void execute(Runnable task) {

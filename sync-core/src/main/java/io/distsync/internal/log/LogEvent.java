@@ -186,6 +186,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.clock_skewed",
             Level.ERROR,
             "the clock of this node differs too much from that of the store, so the node starts no jobs"),
+    JOBS_CLOCK_UNREADABLE(
+            "sync.jobs.clock_unreadable",
+            Level.WARN,
+            "the clock of the store could not be read, so the node starts no jobs; the node retries"),
     JOBS_SCHEDULE_FAILED(
             "sync.jobs.schedule_failed",
             Level.ERROR,
@@ -195,7 +199,9 @@ public enum LogEvent implements DocumentedLogEvent {
             Level.WARN,
             "an application with another name ran a job of this one, and `sync.jobs.namespace` is not set"),
     JOBS_WRITE_FAILED(
-            "sync.jobs.write_failed", Level.WARN, "a job could not be registered or claimed; the node retries"),
+            "sync.jobs.write_failed",
+            Level.WARN,
+            "a job could not be registered, claimed or recorded; the node retries"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
     SHARDS_LEASE_LOST(
             "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),
