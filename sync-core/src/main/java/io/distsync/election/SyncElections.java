@@ -79,6 +79,11 @@ public final class SyncElections implements AutoCloseable {
         return new Builder(service);
     }
 
+    /** Returns the options of the candidates that join without options. */
+    public CandidateOptions defaults() {
+        return defaults;
+    }
+
     /** Calls {@link #join(String, CandidateOptions, LeadershipListener)} with the default options. */
     public Candidacy join(String name, LeadershipListener listener) {
         return join(name, defaults, listener);

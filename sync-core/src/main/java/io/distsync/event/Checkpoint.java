@@ -10,10 +10,22 @@ import java.util.Arrays;
  *
  * @param position the position of the last processed event
  * @param retriedRevision the revision of the last parked event that was applied later, or 0
+ * @param version the version of the projection that writes the generation
  */
-record Checkpoint(Version position, long retriedRevision) {
+record Checkpoint(Version position, long retriedRevision, int version) {
 
-    static final Checkpoint START = new Checkpoint(Version.ABSENT, 0);
+    /*
+     * Release 7b9415ca reads four numbers and knows no versions. It must not continue a generation of a higher version,
+     * but it must be able to rebuild it after a rollback. Such a checkpoint therefore inverts the link, so that release
+     * reports it as gone. The last number is then negative, and also holds the version.
+     */
+
+    static final Checkpoint START = new Checkpoint(Version.ABSENT, 0, 1);
+
+    private static final int VERSION_SHIFT = 48;
+
+    /** Stands for the absent position, at which that release would start. */
+    private static final Version BEFORE_FIRST = new Version(0, 1, 0);
 
     static Checkpoint parse(String text) {
         long[] parts =
@@ -21,14 +33,37 @@ record Checkpoint(Version position, long retriedRevision) {
         if (parts.length != 4) {
             throw new UndecodableStateException("checkpoint '" + Text.quote(text) + "' is malformed");
         }
-        return new Checkpoint(new Version(parts[0], parts[1], parts[2]), parts[3]);
+        Version stored = new Version(parts[0], parts[1], parts[2]);
+        if (parts[3] >= 0) {
+            return new Checkpoint(stored, parts[3], 1);
+        }
+        return new Checkpoint(
+                stored.equals(BEFORE_FIRST) ? Version.ABSENT : inverted(stored),
+                -parts[3] & ((1L << VERSION_SHIFT) - 1),
+                (int) (-parts[3] >>> VERSION_SHIFT));
     }
 
     Checkpoint at(Version next) {
-        return new Checkpoint(next, retriedRevision);
+        return new Checkpoint(next, retriedRevision, version);
+    }
+
+    Checkpoint afterRetryOf(Version parked) {
+        return new Checkpoint(position, parked.revision(), version);
     }
 
     String text() {
-        return position.epoch() + ":" + position.revision() + ":" + position.link() + ":" + retriedRevision;
+        return version == 1
+                ? text(position, retriedRevision)
+                : text(
+                        position.isAbsent() ? BEFORE_FIRST : inverted(position),
+                        -(((long) version << VERSION_SHIFT) | retriedRevision));
+    }
+
+    private static String text(Version stored, long last) {
+        return stored.epoch() + ":" + stored.revision() + ":" + stored.link() + ":" + last;
+    }
+
+    private static Version inverted(Version position) {
+        return new Version(position.epoch(), position.revision(), ~position.link());
     }
 }

@@ -85,7 +85,7 @@ final class EventLog<E> {
         this.watch = new AppendWatch(topic);
         this.streamWatch = new StreamWatch(topic.map(), readThreads);
         this.idempotencyWindow = idempotencyWindow;
-        this.work = new EventWork();
+        this.work = new EventWork(() -> HandlerStart.now(this));
         this.firstId = UUID.randomUUID();
         this.generatedIds = new AtomicLong();
     }
@@ -205,7 +205,28 @@ final class EventLog<E> {
 
     /** Omits tombstones. */
     List<RecordedEvent<E>> decode(List<StoredEvent> events) {
-        return events.stream().filter(StoredEvent::isLive).map(this::decode).toList();
+        return decode(events, EventFilter.all());
+    }
+
+    /** Omits tombstones and the events that the filter ignores. */
+    List<RecordedEvent<E>> decode(List<StoredEvent> events, EventFilter filter) {
+        return events.stream()
+                .filter(event -> mayAccept(event, filter))
+                .map(this::decode)
+                .filter(filter::accepts)
+                .toList();
+    }
+
+    boolean mayAccept(StoredEvent event, EventFilter filter) {
+        return event.isLive() && filter.mayAccept(event, types);
+    }
+
+    EventFilter check(EventFilter filter) {
+        return Objects.requireNonNull(filter, "filter").checkedAgainst(types);
+    }
+
+    Positions positions() {
+        return new Positions(name, map());
     }
 
     SyncService service() {

@@ -5,14 +5,21 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
- * Controls the projections and subscriptions of one event store on this node. A container uses it to stop and start
- * them with the application; the Spring Boot starter does so for all beans. The methods are thread-safe and do not
- * block.
+ * Controls the projections, event handlers and subscriptions of one event store on this node. A container uses it to stop and start
+ * them with the application; the Spring Boot starter does so for all beans. The methods are thread-safe, and only
+ * {@link #beginStartup()} blocks.
  */
 public sealed interface EventProcessing permits EventWork {
 
     /** Replaces the plain JDBC transactions of the projections that start later. */
     void useTransactions(Function<DataSource, SqlReadModel.Transactions> source);
+
+    /**
+     * Announces a startup. The event handlers that are defined {@linkplain EventHandlerOptions#fromNow() from now} before
+     * the next {@link #resume()} start at the current end of the event store. Blocks for one read, and does not fail if
+     * the store is unavailable.
+     */
+    void beginStartup();
 
     /** Announces a shutdown. The work continues, but failures no longer count against events. */
     void beginShutdown();

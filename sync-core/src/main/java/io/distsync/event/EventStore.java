@@ -1,10 +1,8 @@
 package io.distsync.event;
 
-import io.distsync.MapEntry;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
 import io.distsync.error.StaleTokenException;
@@ -51,7 +49,6 @@ public final class EventStore<E> implements AutoCloseable {
     public static final int MAX_EVENTS_PER_APPEND = 250;
 
     private static final int MAX_EVENTS_PER_READ = 100_000;
-    private static final Duration DEFAULT_RETRY_TIME = Duration.ofSeconds(30);
 
     static {
         Joinable.<EventStore<?>>register(
@@ -198,24 +195,7 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
     public Version position() {
-        Version missing = Version.ABSENT;
-        while (true) {
-            List<MapEntry<byte[]>> index =
-                    log.map().read(Selection.last(Keys.INDEX, 1)).entries();
-            if (index.isEmpty()) {
-                return Version.ABSENT;
-            }
-            List<IndexItem> items = IndexItem.of(index.get(0));
-            IndexItem last = items.get(items.size() - 1);
-            List<Chunk> found = Chunk.read(log.map(), List.of(last.key()));
-            if (!found.isEmpty()) {
-                return found.get(0).end();
-            }
-            if (last.index().equals(missing)) {
-                throw new EventsGoneException("the last event of event store '" + Text.quote(name()) + "' is missing");
-            }
-            missing = last.index(); // A trim or a failover may have happened between the two reads.
-        }
+        return log.positions().last();
     }
 
     /**
@@ -293,14 +273,27 @@ public final class EventStore<E> implements AutoCloseable {
      * @param after as in {@link #readAll}; pass {@link #position()} to receive only future events
      */
     public Flow.Publisher<RecordedEvent<E>> publisher(Version after) {
+        return publisher(after, EventFilter.all());
+    }
+
+    /** Returns a {@linkplain #publisher(Version) publisher} of the events that the filter does not ignore. */
+    public Flow.Publisher<RecordedEvent<E>> publisher(Version after, EventFilter filter) {
         Objects.requireNonNull(after, "after");
-        return subscriber -> new EventSubscription<>(log, new StoreCursor(log.map(), after), null).start(subscriber);
+        log.check(filter);
+        return subscriber ->
+                new EventSubscription<>(log, new StoreCursor(log.map(), after), null, filter).start(subscriber);
     }
 
     /** Returns a {@linkplain #publisher(Version) publisher} of one stream's events after the given number. Its subscribers read only when that stream changes. */
     public Flow.Publisher<RecordedEvent<E>> publisher(String stream, long after) {
+        return publisher(stream, after, EventFilter.all());
+    }
+
+    /** Returns a {@linkplain #publisher(String, long) publisher} of one stream's events that the filter does not ignore. */
+    public Flow.Publisher<RecordedEvent<E>> publisher(String stream, long after, EventFilter filter) {
         Supplier<Cursor> cursors = streamCursors(stream, after);
-        return subscriber -> new EventSubscription<>(log, cursors.get(), stream).start(subscriber);
+        log.check(filter);
+        return subscriber -> new EventSubscription<>(log, cursors.get(), stream, filter).start(subscriber);
     }
 
     private Supplier<Cursor> streamCursors(String stream, long after) {
@@ -316,9 +309,18 @@ public final class EventStore<E> implements AutoCloseable {
      */
     public Subscription subscribe(
             Version after, Consumer<? super RecordedEvent<E>> onEvent, Consumer<? super Throwable> onError) {
+        return subscribe(after, EventFilter.all(), onEvent, onError);
+    }
+
+    /** Performs a {@link #subscribe(Version, Consumer, Consumer)} for the events that the filter does not ignore. */
+    public Subscription subscribe(
+            Version after,
+            EventFilter filter,
+            Consumer<? super RecordedEvent<E>> onEvent,
+            Consumer<? super Throwable> onError) {
         log.requireOpen();
         CallbackSubscriber<RecordedEvent<E>> subscriber = new CallbackSubscriber<>(log.runtime(), onEvent, onError);
-        publisher(after).subscribe(subscriber);
+        publisher(after, filter).subscribe(subscriber);
         return subscriber;
     }
 
@@ -335,7 +337,7 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Defines a projection that retries a failing event for 30 seconds before the policy applies. */
     public Projection projection(String name, ReadModel<E> model, FailurePolicy policy) {
-        return projection(name, model, policy, DEFAULT_RETRY_TIME);
+        return projection(name, model, ProjectionOptions.defaults().withFailurePolicy(policy));
     }
 
     /**
@@ -346,13 +348,55 @@ public final class EventStore<E> implements AutoCloseable {
      * @throws IllegalArgumentException if this object already has an open projection with that name
      */
     public Projection projection(String name, ReadModel<E> model, FailurePolicy policy, Duration retryTime) {
+        return projection(
+                name,
+                model,
+                ProjectionOptions.defaults().withFailurePolicy(policy).withRetryTime(retryTime));
+    }
+
+    /**
+     * Defines a projection with options, such as a version or a filter.
+     *
+     * @throws IllegalArgumentException if this object already has an open projection or event handler with that name
+     */
+    public Projection projection(String name, ReadModel<E> model, ProjectionOptions options) {
         log.requireOpen();
-        return projections.define(new ProjectionDefinition<>(log, name, model, policy, retryTime));
+        return projections.define(new ProjectionDefinition<>(log, name, model, options));
+    }
+
+    /**
+     * Defines an event handler. It runs after {@link EventHandler#start}, which the Spring Boot starter calls for beans.
+     * If the cluster does not know the name yet, this call stores the handler's start. It waits for the store, and does
+     * not fail if the store is unavailable; the first owner then stores the start.
+     *
+     * @throws IllegalArgumentException if this object already has an open projection or event handler with that name
+     */
+    public EventHandler handler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
+        ArgumentChecks.name("handler name", name);
+        log.check(Objects.requireNonNull(options, "options").processing().filter());
+        Objects.requireNonNull(action, "action");
+        log.requireOpen();
+        return projections.defineHandler(log, name, options, action);
+    }
+
+    /** Returns the open event handlers that this object has defined, sorted by name. */
+    public List<EventHandler> handlers() {
+        return projections.handlers();
+    }
+
+    /**
+     * Removes the checkpoint of an event handler that no node runs any more, so it no longer prevents trimming. A later
+     * handler with that name is a new handler.
+     *
+     * @return whether the checkpoint existed
+     */
+    public boolean removeHandler(String name) {
+        return projections.remove(ProjectionDefinition.handlerKey(ArgumentChecks.name("handler name", name)));
     }
 
     /** Returns the open projections that this object has defined, sorted by name. */
     public List<Projection> projections() {
-        return projections.all();
+        return projections.projections();
     }
 
     /**
@@ -415,7 +459,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @return false if the stream does not exist or was already deleted
      * @throws WrongVersionException if the stream does not meet the expectation
      * @throws StaleTokenException if the stream has events to delete, and the expectation has a fence that is stale
-     * @throws RejectedException if a projection has not yet received the last event of the stream
+     * @throws RejectedException if a projection or an event handler has not yet received the last event of the stream
      */
     public boolean deleteStream(String stream, Expected expected) {
         return new StreamDeleter(log.topic(), projections, ArgumentChecks.stream(stream))
@@ -431,7 +475,7 @@ public final class EventStore<E> implements AutoCloseable {
      * {@link #aggregates} that own the stream, one of their deciders must be able to use that snapshot.
      *
      * @return the number of removed events
-     * @throws RejectedException if a projection or an aggregate still needs one of the events
+     * @throws RejectedException if a projection, an event handler or an aggregate still needs one of the events
      */
     public long trim(Version through) {
         return new Trimmer(log.topic(), Objects.requireNonNull(through, "through"), projections, trimGuard).run();
@@ -441,7 +485,7 @@ public final class EventStore<E> implements AutoCloseable {
      * Performs a {@link #trim} even if aggregates need the events. <b>An aggregate without a snapshot of its trimmed events
      * can never be loaded again.</b>
      *
-     * @throws RejectedException if a projection still needs one of the events
+     * @throws RejectedException if a projection or an event handler still needs one of the events
      */
     public long trimAcceptingLoss(Version through) {
         return new Trimmer(log.topic(), Objects.requireNonNull(through, "through"), projections, null).run();
@@ -463,7 +507,7 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     /**
-     * Closes the projections in parallel; see {@link Projection#close()}. Then ends the subscriptions, and waits at most
+     * Closes the projections and event handlers in parallel; see {@link Projection#close()}. Then ends the subscriptions, and waits at most
      * five seconds for pending appends and the {@linkplain SyncService#shutdownGrace() shutdown grace} for running
      * subscribers.
      */

@@ -28,6 +28,7 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
     private final EventLog<E> events;
     private final Cursor cursor;
     private final @Nullable String stream;
+    private final EventFilter filter;
     private final Queue<StoredEvent> page = new ArrayDeque<>();
     private final AtomicLong demand = new AtomicLong();
     private final AtomicInteger wakeUps = new AtomicInteger(1); // The first turn calls onSubscribe.
@@ -38,10 +39,11 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
     private int retries;
 
     /** @param stream the only stream that the cursor reads, or {@code null} if it reads all streams */
-    EventSubscription(EventLog<E> events, Cursor cursor, @Nullable String stream) {
+    EventSubscription(EventLog<E> events, Cursor cursor, @Nullable String stream, EventFilter filter) {
         this.events = events;
         this.cursor = cursor;
         this.stream = stream;
+        this.filter = filter;
     }
 
     void start(Flow.Subscriber<? super RecordedEvent<E>> target) {
@@ -130,7 +132,7 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
                 events.streamWatch().start();
             }
             cursor.next((int) Math.min(demand.get(), StoreCursor.MAX_PAGE_EVENTS)).stream()
-                    .filter(StoredEvent::isLive)
+                    .filter(event -> events.mayAccept(event, filter))
                     .forEach(page::add);
             retries = 0;
             if (!cursor.isAtEnd()) {
@@ -171,8 +173,10 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
             failure = e;
             return;
         }
-        demand.decrementAndGet();
-        target.onNext(event);
+        if (filter.accepts(event)) {
+            demand.decrementAndGet();
+            target.onNext(event);
+        }
     }
 
     /** A subscriber that throws has cancelled its subscription (rule 2.13). */

@@ -77,6 +77,19 @@ public final class EventTypes<E> {
         return new EventTypes<>(base, names, extended);
     }
 
+    /** Returns whether an event with the type name can be an instance of the class. The result of an upcaster is unknown. */
+    boolean mayDecodeTo(String name, Class<?> type) {
+        Decoder<?, E> decoder = decoders.get(name);
+        return decoder != null
+                && (!name.equals(names.get(decoder.stored())) || type.isAssignableFrom(decoder.stored()));
+    }
+
+    void requireSubtypeOf(Class<?> type) {
+        if (names.keySet().stream().noneMatch(type::isAssignableFrom)) {
+            throw unnamed(type);
+        }
+    }
+
     void requireComplete() {
         requireNamedSubtypes(base);
     }

@@ -4,15 +4,17 @@ import io.distsync.backend.Subscription;
 import io.distsync.internal.recipe.CloseAwaiter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The running projections and subscriptions of one event store. Thread-safe. */
+/** The running projections, event handlers and subscriptions of one event store. Thread-safe. */
 final class EventWork implements EventProcessing {
 
     /* Threads. The monitor guards the threads, so an interrupt never reaches a thread that has finished its work. */
@@ -26,14 +28,30 @@ final class EventWork implements EventProcessing {
         void resume();
     }
 
+    private final Supplier<HandlerStart> now;
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
     /** The threads that run application code, each with a future that completes when it has returned. */
     private final Map<Thread, CompletableFuture<Void>> threads = new HashMap<>();
 
     private volatile @Nullable Function<DataSource, SqlReadModel.Transactions> transactions;
+    private volatile @Nullable HandlerStart startup;
     private volatile boolean shuttingDown;
     private volatile boolean suspended;
+
+    EventWork(Supplier<HandlerStart> now) {
+        this.now = now;
+    }
+
+    @Override
+    public void beginStartup() {
+        startup = now.get();
+    }
+
+    /** Returns the start of a handler that is defined now. */
+    HandlerStart now() {
+        return Objects.requireNonNullElseGet(startup, now);
+    }
 
     @Override
     public void useTransactions(Function<DataSource, SqlReadModel.Transactions> source) {
@@ -63,6 +81,7 @@ final class EventWork implements EventProcessing {
 
     @Override
     public void resume() {
+        startup = null;
         suspended = false;
         shuttingDown = false;
         workers.forEach(Worker::resume);

@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 /**
- * The reaction of a projection to an event that has failed for the whole retry time. Failures during a shutdown do not
+ * The reaction of a projection or an event handler to an event that has failed for the whole retry time. Failures during a shutdown do not
  * count. Outages, timeouts and other transient failures do not count either: the projection retries until they end, or
  * until an operator {@linkplain Projection#skip() skips} the event.
  */

@@ -63,6 +63,14 @@ final class GenerationWriter<E> {
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
                 .withoutParked(event -> event.position().revision() == retried);
+        if (checkpoint.equals(Checkpoint.START) && definition.version() > 1) {
+            apply(List.of(), new Checkpoint(Version.ABSENT, 0, definition.version())); // Excludes the other versions.
+        }
+    }
+
+    /** Returns whether another version of the projection has started this generation. */
+    private boolean isForeign() {
+        return checkpoint.version() != definition.version();
     }
 
     private StoreCursor cursorAtCheckpoint() {
@@ -90,6 +98,11 @@ final class GenerationWriter<E> {
                                 && !active.progress.position().isNewerThan(progress.position())));
     }
 
+    /** Returns whether the last step has applied all events that the store had then. */
+    boolean hasReachedEnd() {
+        return !progress.halted() && isAtEnd();
+    }
+
     private boolean isAtEnd() {
         return batches.isEmpty() && cursor.isAtEnd();
     }
@@ -99,13 +112,44 @@ final class GenerationWriter<E> {
         if (progress.halted() || !backOff.isDone()) {
             return false;
         }
+        if (isForeign()) {
+            halt(
+                    progress.asGone(),
+                    "version " + checkpoint.version() + " has built generation " + progress.generation()
+                            + ", but this node has version " + definition.version(),
+                    null);
+            return false;
+        }
         try {
-            process(batches.isEmpty() ? readPage() : batches.pop());
+            process(batches.isEmpty() ? readBatch() : batches.pop());
         } catch (EventsGoneException e) {
+            if (definition.model() instanceof SideEffects<E> effects && skips.contains(checkpoint.position())) {
+                apply(
+                        List.of(),
+                        checkpoint.at(effects.beforeLoss(definition.events().positions())));
+                discardPage();
+                return true;
+            }
             verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
-            halt(progress.asGone(), e);
+            halt(progress.asGone(), progress.asGone().problem(), e);
         }
         return !isAtEnd();
+    }
+
+    /** A side effect cannot be rolled back, so each batch of an event handler is one event. */
+    private List<StoredEvent> readBatch() throws SQLException {
+        List<StoredEvent> page = readPage();
+        if (!definition.isHandler() || page.isEmpty()) {
+            return page;
+        }
+        page.forEach(event -> batches.add(List.of(event)));
+        return batches.pop();
+    }
+
+    /** Makes the next step read from the checkpoint. */
+    void discardPage() {
+        batches.clear();
+        cursor = cursorAtCheckpoint();
     }
 
     private List<StoredEvent> readPage() throws SQLException {
@@ -159,7 +203,7 @@ final class GenerationWriter<E> {
                 event.number(),
                 event.position(),
                 failure.getClass().getName());
-        Duration retryTime = definition.retryTime();
+        Duration retryTime = definition.options().retryTime();
         attempts = Outages.isOutage(failure) ? attempts.afterTransientFailure() : attempts.afterFailure(retryTime);
         if (skips.contains(event.position()) || attempts.isExhausted(retryTime)) {
             clearSuspect();
@@ -168,8 +212,7 @@ final class GenerationWriter<E> {
         }
         suspect = failed;
         // The next attempt reads again, because events may be erased or redacted during the back-off.
-        batches.clear();
-        cursor = cursorAtCheckpoint();
+        discardPage();
         if (!attempts.delay().isZero()) {
             backOff = tenure.control().wakeAfter(attempts.delay());
             if (attempts.failures() == 1) {
@@ -209,7 +252,7 @@ final class GenerationWriter<E> {
                 .apply(
                         token,
                         progress.generation(),
-                        definition.events().decode(events),
+                        definition.events().decode(events, definition.options().filter()),
                         checkpoint,
                         next,
                         tenure::requireValid);
@@ -221,7 +264,7 @@ final class GenerationWriter<E> {
         FailurePolicy policy = policyFor(event, failure);
         Progress next = progress.afterFailure(failed, policy);
         if (next.halted()) {
-            halt(next, failure);
+            halt(next, next.problem(), failure);
             return;
         }
         save(next);
@@ -234,7 +277,7 @@ final class GenerationWriter<E> {
         if (skips.contains(event.position())) {
             return FailurePolicy.SKIP;
         }
-        FailurePolicy configured = definition.policy();
+        FailurePolicy configured = definition.options().policy();
         return configured == FailurePolicy.SKIP && failure instanceof UndecodableStateException
                 ? FailurePolicy.STOP
                 : configured;
@@ -242,6 +285,9 @@ final class GenerationWriter<E> {
 
     /** The checkpoint names the last retried event, so a crash before the report does not apply that event twice. */
     void retryParked() throws SQLException {
+        if (isForeign()) {
+            return;
+        }
         save(progress);
         for (FailedEvent parked : progress.parked()) {
             List<StoredEvent> found =
@@ -254,9 +300,7 @@ final class GenerationWriter<E> {
             if (isUnprocessed(found.get(0))) {
                 continue;
             }
-            Throwable failure = tryApply(
-                    found,
-                    new Checkpoint(checkpoint.position(), parked.position().revision()));
+            Throwable failure = tryApply(found, checkpoint.afterRetryOf(parked.position()));
             if (failure == null
                     || checkpoint.retriedRevision() == parked.position().revision()) {
                 save(progress.withoutParked(parked::equals));
@@ -271,11 +315,8 @@ final class GenerationWriter<E> {
         store.accept(next);
     }
 
-    private void halt(Progress halted, Throwable cause) {
-        LogEvent.PROJECTION_FAILED
-                .on(log)
-                .setCause(cause)
-                .log("Projection {} has stopped: {}", definition, halted.problem());
+    private void halt(Progress halted, String problem, @Nullable Throwable cause) {
+        LogEvent.PROJECTION_FAILED.on(log).setCause(cause).log("Projection {} has stopped: {}", definition, problem);
         save(halted);
     }
 

@@ -42,11 +42,13 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     private static final TopicOwner OWNER = TopicOwner.declare("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final String FENCE = "owner";
+    private static final String UPGRADE_FENCE = "upgrade";
     private static final String ACTIVE = "active";
     private static final String GENERATIONS = "g";
     private static final int MAX_ROWS_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
 
     private final String name;
+    private final String fence;
     private final RawTopic topic;
     private final PayloadFormat<V> format;
     private final Function<RecordedEvent<E>, Set<String>> keys;
@@ -74,6 +76,16 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         this.topic = new RawTopic(
                 service, OWNER.topicName(name), TopicOptions.defaults().retention());
         this.format = topic.format(type);
+        this.fence = FENCE;
+    }
+
+    private MapReadModel(MapReadModel<E, V> original, String fence) {
+        this.name = original.name;
+        this.keys = original.keys;
+        this.update = original.update;
+        this.topic = original.topic;
+        this.format = original.format;
+        this.fence = fence;
     }
 
     /**
@@ -242,7 +254,26 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
 
     @Override
     void activate(FencingToken token, long generation) {
-        commit(token, commit -> commit.put(ACTIVE, Binary.encode(out -> out.writeNumber(generation))));
+        commit(token, commit -> putActive(commit, generation));
+    }
+
+    private static void putActive(CommitBuilder<byte[]> commit, long generation) {
+        commit.put(ACTIVE, Binary.encode(out -> out.writeNumber(generation)));
+    }
+
+    @Override
+    ReadModel<E> forUpgrade() {
+        return new MapReadModel<>(this, UPGRADE_FENCE);
+    }
+
+    @Override
+    void promote(FencingToken token, long generation) {
+        commit(
+                token,
+                commit -> putActive(
+                        commit.fence(
+                                UPGRADE_FENCE, Upgrade.finalToken(generation).version()),
+                        generation));
     }
 
     @Override
@@ -268,7 +299,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     private void commit(FencingToken token, Consumer<CommitBuilder<byte[]>> changes) {
-        if (!topic.commit(commit -> changes.accept(commit.fence(FENCE, token.version())))
+        if (!topic.commit(commit -> changes.accept(commit.fence(fence, token.version())))
                 .isCommitted()) {
             throw superseded(name);
         }

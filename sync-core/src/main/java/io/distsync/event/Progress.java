@@ -93,7 +93,7 @@ record Progress(
         }
         return failed == null
                 ? "checkpoint " + position
-                        + " is gone, because the store has lost or trimmed events; rebuild the projection"
+                        + " is gone, because the store has lost or trimmed events; rebuild a projection, or send resume-accepting-loss to an event handler"
                 : describe(failed) + "; resume the projection or skip the event";
     }
 

@@ -9,8 +9,10 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +21,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any node can give commands. They are stored, so they apply to the whole cluster and outlast restarts. A command
  * returns when it is stored, and takes effect after the owner's current batch of events.
+ *
+ * <p>A projection with a higher {@linkplain ProjectionOptions#withVersion version} rebuilds the read model by itself.
  */
-public final class Projection implements AutoCloseable {
+public final class Projection implements EventConsumer {
 
     /* Threads. The monitor guards the resources and the run, and is not held while a handler is awaited. */
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
+    private final EventHandler handler = new EventHandler(this);
     private final Deque<Subscription> resources = new ArrayDeque<>();
     private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
     private volatile @Nullable ProjectionRun<?> run;
-    private volatile @Nullable ElectionView election;
+    private volatile List<ElectionView> views = List.of();
     private volatile boolean started;
     private volatile boolean closed;
 
@@ -40,6 +45,7 @@ public final class Projection implements AutoCloseable {
     }
 
     /** Returns the name that identifies the projection within its event store. */
+    @Override
     public String name() {
         return definition.name();
     }
@@ -50,6 +56,7 @@ public final class Projection implements AutoCloseable {
      *
      * @param elections supplies the owner's name and lease
      */
+    @Override
     public synchronized Projection start(SyncElections elections) {
         Objects.requireNonNull(elections, "elections");
         if (closed) {
@@ -59,12 +66,15 @@ public final class Projection implements AutoCloseable {
             return this;
         }
         Runner runner = new Runner(definition.inContainer(), elections);
-        resources.push(control.follow());
+        resources.push(control.follow(runner::onRoleChanged));
         resources.push(definition.events().watch().onAppend(control::wake));
         if (definition.model().isShared()) {
-            ElectionView view = elections.observe(definition.election());
-            election = view;
-            resources.push(view::close);
+            views = (definition.version() == 1
+                            ? Stream.of(definition.election())
+                            : Stream.of(definition.election(), definition.upgradeElection()))
+                    .map(elections::observe)
+                    .toList();
+            views.forEach(view -> resources.push(view::close));
         }
         resources.push(work().register(runner));
         runner.resume();
@@ -73,11 +83,15 @@ public final class Projection implements AutoCloseable {
     }
 
     /** Returns the last known status, without I/O. */
+    @Override
     public ProjectionStatus status() {
         ProjectionRecord record = control.current();
-        ElectionView view = election;
-        String owner = view == null ? null : view.leader().map(Leader::owner).orElse(null);
-        boolean runs = started && !closed && (view == null ? run != null : owner != null);
+        String owner = views.stream()
+                .flatMap(view -> view.leader().stream())
+                .map(Leader::owner)
+                .findFirst()
+                .orElse(null);
+        boolean runs = started && !closed && (views.isEmpty() ? run != null : owner != null);
         long lastRevision = definition.events().watch().totals().lastRevision();
         Progress rebuild = record.rebuild();
         return new ProjectionStatus(
@@ -85,7 +99,7 @@ public final class Projection implements AutoCloseable {
                 name(),
                 runs ? record.state() : ProjectionStatus.State.WAITING,
                 owner,
-                record.problem(),
+                record.problemFor(definition.version()),
                 record.report().active().status(lastRevision),
                 rebuild == null ? null : rebuild.status(lastRevision));
     }
@@ -94,6 +108,7 @@ public final class Projection implements AutoCloseable {
      * Returns a future that completes when the active generation has passed the position, so that a caller can read its
      * own writes. It fails only if the projection closes; limit the wait with {@link CompletableFuture#orTimeout}.
      */
+    @Override
     public CompletableFuture<Void> whenProcessed(Version position) {
         CompletableFuture<Void> processed = control.whenProcessed(Objects.requireNonNull(position, "position"));
         if (closed) {
@@ -103,11 +118,13 @@ public final class Projection implements AutoCloseable {
     }
 
     /** Stops processing, including a rebuild, until {@link #resume()}. */
+    @Override
     public void stop() {
         control.command(ProjectionRecord.Commands::stop);
     }
 
     /** Continues after {@link #stop()}, and tries a failed event again. */
+    @Override
     public void resume() {
         control.command(ProjectionRecord.Commands::resume);
     }
@@ -115,6 +132,9 @@ public final class Projection implements AutoCloseable {
     /**
      * Replays all events into a new generation. The active generation stays current and serves reads until the
      * new generation has caught up. A second call restarts the rebuild.
+     *
+     * <p>If this node has a higher version than the active generation, the call restarts the rebuild for that version.
+     * A call on an older node also restarts it, and rebuilds the old version too.
      *
      * <p>If a concurrent trim overtakes this call, the rebuild fails in {@link #status()} and replaces nothing.
      *
@@ -138,15 +158,17 @@ public final class Projection implements AutoCloseable {
 
     private void requestRebuild(boolean acceptsLoss) {
         long active = control.current().report().active().generation();
-        control.command(commands -> commands.rebuildAfter(active, acceptsLoss));
+        control.update(record -> record.requestRebuild(definition.version(), active, acceptsLoss));
     }
 
     /**
      * Cancels a running or failed rebuild, so the active generation stays. A rebuild that catches up in the owner's current
      * batch still completes. The next complete rebuild deletes the contents of the cancelled generation.
+     *
+     * <p>The call also cancels the rebuild for a higher version. A running node of that version starts it again.
      */
     public void cancelRebuild() {
-        control.command(ProjectionRecord.Commands::cancelRebuild);
+        control.update(ProjectionRecord::cancelRebuild);
     }
 
     /**
@@ -154,6 +176,7 @@ public final class Projection implements AutoCloseable {
      *
      * @throws IllegalStateException if no event has failed
      */
+    @Override
     public void skip() {
         ProjectionStatus.FailedEvent failed = control.current()
                 .failedEvent()
@@ -163,6 +186,7 @@ public final class Projection implements AutoCloseable {
     }
 
     /** Applies the parked events to the active generation, after the newer events. An event that fails again stays parked. */
+    @Override
     public void retryParked() {
         control.command(ProjectionRecord.Commands::retryParked);
     }
@@ -203,12 +227,38 @@ public final class Projection implements AutoCloseable {
     }
 
     /** Returns the {@linkplain EventStore#processing() processing} of this projection's event store. */
+    @Override
     public EventProcessing processing() {
         return work();
     }
 
     private EventWork work() {
         return definition.events().work();
+    }
+
+    String key() {
+        return definition.key();
+    }
+
+    boolean isHandler() {
+        return definition.isHandler();
+    }
+
+    EventHandler asHandler() {
+        return handler;
+    }
+
+    /** Stores the start of a new handler, if the store is available. */
+    void tryStore(HandlerStart start) {
+        control.tryRegister(start);
+    }
+
+    void resumeAfterLostCheckpoint() {
+        Version known = control.current().report().active().position();
+        control.update(record -> record.with(record.commands()
+                .skip(known)
+                .skip(record.report().active().position())
+                .resume()));
     }
 
     /** Returns the record as this node knows it, which can be newer than the stored record. */
@@ -230,6 +280,17 @@ public final class Projection implements AutoCloseable {
             this.elections = elections;
         }
 
+        /** Moves this node to the other election. */
+        void onRoleChanged() {
+            synchronized (Projection.this) {
+                ProjectionRun<?> current = run;
+                if (current != null && current.role() != control.role()) {
+                    var unused = leave();
+                }
+                resume();
+            }
+        }
+
         @Override
         public CompletableFuture<Void> suspend() {
             return leave();
@@ -238,8 +299,9 @@ public final class Projection implements AutoCloseable {
         @Override
         public void resume() {
             synchronized (Projection.this) {
-                if (run == null && !closed && !work().isSuspended()) {
-                    ProjectionRun<?> next = new ProjectionRun<>(effective, control, elections);
+                ProjectionRun.Role role = control.role();
+                if (role != null && run == null && !closed && !work().isSuspended()) {
+                    ProjectionRun<?> next = new ProjectionRun<>(effective, control, elections, role);
                     next.startAfter(left);
                     run = next;
                 }

@@ -8,8 +8,10 @@ import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
+import io.distsync.event.ProjectionRun.Role;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -25,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's view of a {@link ProjectionRecord}. The report of a read model in memory stays in this node, so its shared
@@ -34,6 +38,8 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     /* Threads. The dispatcher writes the followed record, and the projector writes the local report. Any thread reads. */
 
+    private static final Logger log = LoggerFactory.getLogger(ProjectionControl.class);
+
     private final ProjectionDefinition<?> definition;
     private final SyncMap<ProjectionRecord> records;
     private final Scheduler scheduler;
@@ -42,6 +48,8 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
     private volatile ProjectionRecord followed = ProjectionRecord.INITIAL;
     private volatile @Nullable Report localReport;
+    private volatile @Nullable Role role;
+    private volatile Runnable onRoleChanged = () -> {};
 
     private record Waiter(Version position, CompletableFuture<Void> future) {}
 
@@ -49,10 +57,13 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         this.definition = definition;
         this.records = records;
         this.scheduler = scheduler;
+        this.role = definition.version() == 1 ? Role.OWNER : null;
     }
 
-    Subscription follow() {
-        return records.follow(Scope.keys(Set.of(definition.name())), Version.ABSENT, this);
+    /** @param roleListener runs when the {@link #role} of this node has changed */
+    Subscription follow(Runnable roleListener) {
+        onRoleChanged = roleListener;
+        return records.follow(Scope.keys(Set.of(definition.key())), Version.ABSENT, this);
     }
 
     @Override
@@ -67,7 +78,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     }
 
     private void onRecord(ProjectionRecord record) {
-        if (!record.commands().equals(followed.commands())) {
+        if (!record.instructions().equals(followed.instructions())) {
             commandsChanged.set(true);
         }
         followed = record;
@@ -75,17 +86,45 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
             wake();
         }
         completeWaiters();
+        Role next = record.mayOwn(definition.version()) ? Role.OWNER : Role.UPGRADER;
+        if (next != role) {
+            role = next;
+            definition.events().threads().execute(onRoleChanged);
+        }
+    }
+
+    /** Returns {@code null} while the role depends on a record that has not arrived. */
+    @Nullable
+    Role role() {
+        return role;
     }
 
     /** Returns the last known record. The report of a running projector is newer than the stored report. */
     ProjectionRecord current() {
         Report local = localReport;
-        return local == null ? followed : new ProjectionRecord(followed.commands(), local);
+        return local == null ? followed : followed.with(local);
     }
 
     void command(UnaryOperator<Commands> change) {
-        records.update(
-                definition.name(), record -> new ProjectionRecord(change.apply(record.commands()), record.report()));
+        update(record -> record.with(change.apply(record.commands())));
+    }
+
+    ProjectionRecord update(UnaryOperator<ProjectionRecord> change) {
+        return records.update(definition.key(), change).value();
+    }
+
+    /** Stores the start of an event handler, unless it has a checkpoint. */
+    private void register(HandlerStart start) {
+        Version position = start.find(definition.events().positions());
+        update(record -> record.lacksCheckpoint() ? record.startingAt(position, start.epochMillis()) : record);
+    }
+
+    void tryRegister(HandlerStart start) {
+        try {
+            register(start);
+        } catch (SyncException e) {
+            log.debug("Failed to store the start of {}; its first owner stores it", definition, e);
+        }
     }
 
     /** Returns whether the commands may have changed since the last call. */
@@ -100,13 +139,27 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     /** Creates the record if necessary, excludes the reports of earlier owners, and returns the stored record. */
     ProjectionRecord takeOver(FencingToken token) {
         if (definition.model().isShared()) {
-            return updateReport(token.version(), report -> report.withToken(token.version()));
+            return takeOverShared(token);
         }
-        records.compareAndSet(definition.name(), Version.ABSENT, ProjectionRecord.INITIAL);
+        records.compareAndSet(definition.key(), Version.ABSENT, ProjectionRecord.INITIAL);
         ProjectionRecord stored =
-                records.get(definition.name()).map(Versioned::value).orElse(ProjectionRecord.INITIAL);
-        return new ProjectionRecord(
-                stored.commands(), Objects.requireNonNullElse(localReport, ProjectionRecord.INITIAL.report()));
+                records.get(definition.key()).map(Versioned::value).orElse(ProjectionRecord.INITIAL);
+        return stored.with(Objects.requireNonNullElse(localReport, ProjectionRecord.INITIAL.report()));
+    }
+
+    private ProjectionRecord takeOverShared(FencingToken token) {
+        while (true) {
+            ProjectionRecord record = updateAsOwner(
+                    token.version(), stored -> stored.with(stored.report().withToken(token.version())));
+            if (!(definition.model() instanceof SideEffects<?> effects)) {
+                return record;
+            }
+            if (!record.lacksCheckpoint()) {
+                effects.continueAt(token, record);
+                return record;
+            }
+            register(effects.start());
+        }
     }
 
     /** Shows the report on this node only. {@code null} shows the stored report again. */
@@ -117,20 +170,23 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     /** Stores the report unless a newer owner has taken over the record. */
     void store(Report report) {
-        if (definition.model().isShared()) {
-            updateReport(report.token(), previous -> report);
+        if (definition.model() instanceof SideEffects<?> effects) {
+            long millis = effects.checkpointMillis();
+            updateAsOwner(report.token(), record -> record.with(report).withCheckpointMillis(millis));
+        } else if (definition.model().isShared()) {
+            updateAsOwner(report.token(), record -> record.with(report));
         }
         show(report);
     }
 
-    private ProjectionRecord updateReport(Version token, UnaryOperator<Report> change) {
-        return records.update(definition.name(), record -> {
-                    if (record.report().token().isNewerThan(token)) {
-                        throw new NotAppliedException("projection " + definition + " has a newer owner");
-                    }
-                    return new ProjectionRecord(record.commands(), change.apply(record.report()));
-                })
-                .value();
+    /** Changes the record unless a newer owner has taken it over. */
+    ProjectionRecord updateAsOwner(Version token, UnaryOperator<ProjectionRecord> change) {
+        return update(record -> {
+            if (record.report().token().isNewerThan(token)) {
+                throw new NotAppliedException("projection " + definition + " has a newer owner");
+            }
+            return change.apply(record);
+        });
     }
 
     void wake() {

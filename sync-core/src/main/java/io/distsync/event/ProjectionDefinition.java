@@ -1,36 +1,72 @@
 package io.distsync.event;
 
 import io.distsync.internal.message.Text;
-import java.time.Duration;
 import java.util.Objects;
 
-/** The fixed parts of a projection. */
-record ProjectionDefinition<E>(
-        EventLog<E> events, String name, ReadModel<E> model, FailurePolicy policy, Duration retryTime) {
+/** The fixed parts of a projection. An event handler is a projection whose model is {@link SideEffects}. */
+record ProjectionDefinition<E>(EventLog<E> events, String name, ReadModel<E> model, ProjectionOptions options) {
 
-    private static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
+    private static final String HANDLER_SUFFIX = " (event handler)";
 
     ProjectionDefinition {
         ArgumentChecks.name("projection name", name);
         Objects.requireNonNull(model, "model");
-        Objects.requireNonNull(policy, "policy");
-        if (Objects.requireNonNull(retryTime, "retryTime").isNegative() || retryTime.compareTo(MAX_RETRY_TIME) > 0) {
-            throw new IllegalArgumentException("retryTime must be between 0 and 1 day, but is " + Text.of(retryTime));
-        }
+        events.check(Objects.requireNonNull(options, "options").filter());
+    }
+
+    /** Returns the key of a handler's record. It never continues the record of a projection with the same name. */
+    static String handlerKey(String name) {
+        return name + HANDLER_SUFFIX;
+    }
+
+    /** Names the projection or the handler with the given key. */
+    static String describe(String key) {
+        return key.endsWith(HANDLER_SUFFIX)
+                ? "event handler '" + Text.quote(key.substring(0, key.length() - HANDLER_SUFFIX.length())) + "'"
+                : "projection '" + Text.quote(key) + "'";
+    }
+
+    boolean isHandler() {
+        return model instanceof SideEffects;
+    }
+
+    /** Returns the key of the record. */
+    String key() {
+        return isHandler() ? handlerKey(name) : name;
+    }
+
+    /** Returns the version, which only a shared read model has. */
+    int version() {
+        return model.isShared() ? options.version() : 1;
     }
 
     /** Returns the definition whose read model uses the transactions of the container, if there is one. */
     ProjectionDefinition<E> inContainer() {
-        return new ProjectionDefinition<>(events, name, events.work().withTransactions(model), policy, retryTime);
+        return withModel(events.work().withTransactions(model));
+    }
+
+    ProjectionDefinition<E> withModel(ReadModel<E> other) {
+        return new ProjectionDefinition<>(events, name, other, options);
+    }
+
+    /** Returns the name of the owners' election. */
+    String election() {
+        return election(isHandler() ? "handler:" : "projection:");
+    }
+
+    /** Returns the name of the election among the nodes whose version is above that of the active generation. */
+    String upgradeElection() {
+        return election("projection-upgrade:");
     }
 
     /** Escapes the separator in the first name, so different projections never share an election. */
-    String election() {
-        return "projection:" + events.name().replace("%", "%25").replace("/", "%2F") + "/" + name;
+    private String election(String kind) {
+        return kind + events.name().replace("%", "%25").replace("/", "%2F") + "/" + name;
     }
 
     @Override
     public String toString() {
-        return "'" + Text.quote(name) + "' of event store '" + Text.quote(events.name()) + "'";
+        return "'" + Text.quote(name) + "'" + (isHandler() ? HANDLER_SUFFIX : "") + " of event store '"
+                + Text.quote(events.name()) + "'";
     }
 }

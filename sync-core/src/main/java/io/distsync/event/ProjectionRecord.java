@@ -1,17 +1,35 @@
 package io.distsync.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The shared record of a projection. Any node changes the commands, and only the owner changes the report. */
-record ProjectionRecord(Commands commands, Report report) {
+/**
+ * The shared record of a projection or an event handler. Any node changes the commands, and only the owner changes the
+ * report. Release 7b9415ca knows only these two components, and keeps the others as unknown properties.
+ *
+ * @param version the version that has built the active generation, or {@code null} for version 1
+ * @param checkpointMillis for an event handler, a time at which the store had the event at its checkpoint
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record ProjectionRecord(
+        Commands commands,
+        Report report,
+        @Nullable Integer version,
+        @Nullable Upgrade upgrade,
+        @Nullable Long checkpointMillis) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
             new Commands(false, 1, false, false, 0, 0, List.of()),
-            new Report(Version.ABSENT, Progress.start(0), null, 0, null));
+            new Report(Version.ABSENT, Progress.start(0), null, 0, null),
+            null,
+            null,
+            null);
 
     /**
      * The requests of operators.
@@ -21,7 +39,8 @@ record ProjectionRecord(Commands commands, Report report) {
      * @param cancelled whether that rebuild was cancelled. Its number is not reused, because its rows remain
      * @param resumes the number of requests to resume. Every change of the commands retries a failed event
      * @param parkedRetries the number of requests to retry the parked events
-     * @param skips the positions of the events to skip if they fail, also in later generations
+     * @param skips the positions of the events to skip if they fail, also in later generations. For an event handler,
+     *     also the checkpoints to abandon if they are gone
      */
     record Commands(
             boolean stopped,
@@ -47,6 +66,11 @@ record ProjectionRecord(Commands commands, Report report) {
 
         Commands cancelRebuild() {
             return new Commands(stopped, generation, acceptsLoss, true, resumes, parkedRetries, skips);
+        }
+
+        /** Marks a generation as used, without requesting it. */
+        Commands past(long used) {
+            return new Commands(stopped, used, false, true, resumes, parkedRetries, skips);
         }
 
         boolean replaces(long active) {
@@ -130,15 +154,148 @@ record ProjectionRecord(Commands commands, Report report) {
         }
     }
 
-    /** Returns the generation that is being rebuilt or has been requested, if any. */
+    ProjectionRecord with(Commands next) {
+        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis);
+    }
+
+    ProjectionRecord with(Report next) {
+        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis);
+    }
+
+    /** Returns the parts whose change makes the owner and the upgrader read the record again. */
+    List<?> instructions() {
+        return upgrade == null
+                ? List.of(commands, serving())
+                : List.of(commands, serving(), upgrade.generation(), upgrade.ready(), upgrade.cancelled());
+    }
+
+    ProjectionRecord requestRebuild(int nodeVersion, long active, boolean acceptsLoss) {
+        long known = Math.max(active, report.active().generation());
+        return nodeVersion > serving()
+                ? withNewUpgrade(nodeVersion, known, acceptsLoss)
+                : with(commands.rebuildAfter(known, acceptsLoss));
+    }
+
+    ProjectionRecord cancelRebuild() {
+        return with(commands.cancelRebuild()).withUpgrade(Upgrade::asCancelled);
+    }
+
+    // --- event handlers ---------------------------------------------------------------------------------------------
+
+    /** Returns whether the record has no checkpoint yet. */
+    boolean lacksCheckpoint() {
+        return report.active().generation() == 0;
+    }
+
+    ProjectionRecord startingAt(Version position, long epochMillis) {
+        return with(report.withGenerations(
+                        Progress.start(SideEffects.GENERATION).at(position), null))
+                .withCheckpointMillis(epochMillis);
+    }
+
+    ProjectionRecord withCheckpointMillis(long value) {
+        return new ProjectionRecord(commands, report, version, upgrade, value);
+    }
+
+    // --- versions ---------------------------------------------------------------------------------------------------
+
+    /** Returns the version that has built the active generation. */
+    int serving() {
+        return version == null ? 1 : version;
+    }
+
+    ProjectionRecord withServing(int value) {
+        return new ProjectionRecord(commands, report, value == 1 ? null : value, upgrade, checkpointMillis);
+    }
+
+    ProjectionRecord withUpgrade(UnaryOperator<Upgrade> change) {
+        return upgrade == null ? this : replacingUpgrade(change.apply(upgrade));
+    }
+
+    private ProjectionRecord replacingUpgrade(@Nullable Upgrade next) {
+        return new ProjectionRecord(commands, report, version, next, checkpointMillis);
+    }
+
+    private ProjectionRecord withNewUpgrade(int nodeVersion, long active, boolean acceptsLoss) {
+        long highest = Math.max(Math.max(active, commands.generation()), upgrade == null ? 0 : upgrade.generation());
+        return replacingUpgrade(Upgrade.after(highest, nodeVersion, commands, acceptsLoss));
+    }
+
+    boolean isReady(int nodeVersion) {
+        return upgrade != null && upgrade.version() == nodeVersion && upgrade.ready() && !upgrade.cancelled();
+    }
+
+    /** Returns whether the nodes of a version belong to the owners' election. */
+    boolean mayOwn(int nodeVersion) {
+        return nodeVersion <= serving() || isReady(nodeVersion);
+    }
+
+    /** The nodes of a ready upgrade have left the upgrade election, so a lower version leads it and must wait. */
+    boolean mayBuild(int nodeVersion) {
+        return !mayOwn(nodeVersion)
+                && (upgrade == null || upgrade.version() < nodeVersion || !isReady(upgrade.version()));
+    }
+
+    /** Continues the upgrade for the version, or replaces any other upgrade. */
+    ProjectionRecord claimUpgrade(int nodeVersion, long active) {
+        if (!mayBuild(nodeVersion)) {
+            return this;
+        }
+        if (upgrade != null && upgrade.suits(nodeVersion, commands, active)) {
+            return withUpgrade(Upgrade::claimed);
+        }
+        boolean restarted = upgrade != null && upgrade.requested() != commands.generation();
+        return withNewUpgrade(nodeVersion, active, restarted && !commands.cancelled() && commands.acceptsLoss())
+                .withUpgrade(Upgrade::claimed);
+    }
+
+    /** Continues the ready upgrade for the version, or returns it to the first phase if it is outdated. */
+    ProjectionRecord claimReadyUpgrade(int nodeVersion, long active) {
+        return isReady(nodeVersion)
+                ? withUpgrade(each -> each.suits(nodeVersion, commands, active) ? each.claimed() : each.asBuilding())
+                : this;
+    }
+
+    /** Records that the read model has activated the upgrade. A rebuild that was requested meanwhile stays requested. */
+    ProjectionRecord afterUpgrade(long active) {
+        if (upgrade == null || upgrade.generation() != active) {
+            return this;
+        }
+        return with(upgrade.requested() == commands.generation() || commands.cancelled()
+                        ? commands.past(active)
+                        : commands.rebuildAfter(active, commands.acceptsLoss()))
+                .with(report.withOutage(null).withGenerations(upgrade.report().active(), null))
+                .withServing(upgrade.version())
+                .replacingUpgrade(null);
+    }
+
+    private @Nullable Upgrade pendingUpgrade() {
+        return upgrade == null
+                        || upgrade.cancelled()
+                        || upgrade.version() <= serving()
+                        || upgrade.generation() <= report.active().generation()
+                ? null
+                : upgrade;
+    }
+
+    // --- progress ---------------------------------------------------------------------------------------------------
+
+    /** Returns the generation of a higher version, or else the requested rebuild, if any. */
     @Nullable
     Progress rebuild() {
+        Upgrade pending = pendingUpgrade();
+        return pending == null ? requestedRebuild() : pending.report().active();
+    }
+
+    private @Nullable Progress requestedRebuild() {
         return commands.replaces(Math.max(1, report.active().generation())) ? report.of(commands.generation()) : null;
     }
 
-    /** Returns the active generation and the requested rebuild. The report can be older or newer than the commands. */
+    /** Returns the active generation and the rebuilds. The report can be older or newer than the commands. */
     Stream<Progress> generations() {
-        return Stream.concat(Stream.of(report.active()), Stream.ofNullable(rebuild()));
+        return Stream.of(report.active(), requestedRebuild(), rebuild())
+                .filter(Objects::nonNull)
+                .distinct();
     }
 
     /** The owner can still activate a cancelled rebuild until it removes that rebuild from its report. */
@@ -149,9 +306,7 @@ record ProjectionRecord(Commands commands, Report report) {
 
     /** Returns this record with the other record's report, if its active generation has come further. */
     ProjectionRecord withFurtherReport(ProjectionRecord other) {
-        return other.report.active().position().isNewerThan(report.active().position())
-                ? new ProjectionRecord(commands, other.report)
-                : this;
+        return other.report.active().position().isNewerThan(report.active().position()) ? with(other.report) : this;
     }
 
     /** Returns whether a generation has started and has not yet passed the position. */
@@ -168,7 +323,7 @@ record ProjectionRecord(Commands commands, Report report) {
         if (halted().findAny().isPresent()) {
             return ProjectionStatus.State.FAILED;
         }
-        if (report.outage() != null) {
+        if (outage() != null) {
             return ProjectionStatus.State.RETRYING;
         }
         return report.active().generation() == 0 ? ProjectionStatus.State.WAITING : ProjectionStatus.State.RUNNING;
@@ -176,7 +331,24 @@ record ProjectionRecord(Commands commands, Report report) {
 
     @Nullable
     String problem() {
-        return halted().map(Progress::problem).findFirst().orElse(report.outage());
+        return halted().map(Progress::problem).findFirst().orElse(outage());
+    }
+
+    /** Returns the problem as a node of the given version describes it. An owner reports a foreign checkpoint as gone. */
+    @Nullable
+    String problemFor(int nodeVersion) {
+        return nodeVersion < serving() && report.active().gone()
+                ? "version " + serving()
+                        + " has built the active generation, and its owner cannot continue it; start a node"
+                        + " of that version, or rebuild the projection with the running code"
+                : problem();
+    }
+
+    private @Nullable String outage() {
+        Upgrade pending = pendingUpgrade();
+        return report.outage() != null || pending == null
+                ? report.outage()
+                : pending.report().outage();
     }
 
     /** Returns the event that {@link #problem()} describes, or else any failed event. */
@@ -187,6 +359,8 @@ record ProjectionRecord(Commands commands, Report report) {
     }
 
     private Stream<Progress> halted() {
-        return generations().filter(progress -> progress.halted() && !report.retries(progress));
+        return generations()
+                .filter(progress -> progress.halted() && !report.retries(progress))
+                .filter(progress -> upgrade == null || !upgrade.report().retries(progress));
     }
 }

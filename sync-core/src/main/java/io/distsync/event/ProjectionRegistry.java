@@ -7,16 +7,17 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The projections of one event store: their shared records, and the open projections of this node. Thread-safe. */
+/** The projections and event handlers of one event store: their shared records, and the open projections of this node. Thread-safe. */
 final class ProjectionRegistry {
 
     private static final TopicOwner OWNER = TopicOwner.declare("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
@@ -36,27 +37,58 @@ final class ProjectionRegistry {
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
     }
 
-    Projection define(ProjectionDefinition<?> definition) {
-        Projection projection = new Projection(
-                definition,
-                new ProjectionControl(definition, records, scheduler),
-                () -> open.remove(definition.name()));
-        if (open.putIfAbsent(definition.name(), projection) != null) {
-            throw new IllegalArgumentException("projection " + definition + " is already defined");
+    synchronized Projection define(ProjectionDefinition<?> definition) {
+        for (Projection other : open.values()) {
+            if (other.name().equals(definition.name()) || other.key().equals(definition.key())) {
+                throw new IllegalArgumentException("projection " + definition + " is already defined"
+                        + (other.isHandler() == definition.isHandler()
+                                ? ""
+                                : "; a projection and an event handler need different names"));
+            }
         }
+        Projection projection = new Projection(
+                definition, new ProjectionControl(definition, records, scheduler), () -> open.remove(definition.key()));
+        open.put(definition.key(), projection);
         return projection;
     }
 
-    List<Projection> all() {
-        return List.copyOf(new TreeMap<>(open).values());
+    <E> EventHandler defineHandler(
+            EventLog<E> events, String name, EventHandlerOptions options, EventHandler.Action<E> action) {
+        TimeSource time = events.topic().time();
+        HandlerStart start =
+                options.start() == null ? events.work().now() : new HandlerStart(options.start(), time.epochMillis());
+        Projection delivery = define(
+                new ProjectionDefinition<>(events, name, new SideEffects<>(action, start, time), options.processing()));
+        if (start.position() != null) {
+            delivery.tryStore(start);
+        }
+        return delivery.asHandler();
     }
 
-    boolean remove(String name) {
-        if (open.containsKey(name)) {
+    /** Returns the projections, including those behind event handlers. */
+    List<Projection> all() {
+        return open.values().stream()
+                .sorted(Comparator.comparing(Projection::name))
+                .toList();
+    }
+
+    List<Projection> projections() {
+        return all().stream().filter(each -> !each.isHandler()).toList();
+    }
+
+    List<EventHandler> handlers() {
+        return all().stream()
+                .filter(Projection::isHandler)
+                .map(Projection::asHandler)
+                .toList();
+    }
+
+    boolean remove(String key) {
+        if (open.containsKey(key)) {
             throw new IllegalStateException(
-                    "projection '" + Text.quote(name) + "' is open; close it on all nodes first");
+                    ProjectionDefinition.describe(key) + " is open; close it on all nodes first");
         }
-        return records.remove(name);
+        return records.remove(key);
     }
 
     void requireProcessed(Version through) {
@@ -65,7 +97,7 @@ final class ProjectionRegistry {
         Futures.join(records.readAllAsync("")).entries().forEach(entry -> all.put(entry.key(), entry.value()));
         all.forEach((name, record) -> {
             if (record.needsEventsThrough(through)) {
-                throw new RejectedException("projection '" + Text.quote(name) + "' still needs events up to position "
+                throw new RejectedException(ProjectionDefinition.describe(name) + " still needs events up to position "
                         + through + "; it lags, rebuilds, has parked events or keeps its read model in memory");
             }
         });
@@ -82,8 +114,8 @@ final class ProjectionRegistry {
                 (name, projection) -> all.merge(name, projection.knownRecord(), ProjectionRecord::withFurtherReport));
         all.forEach((name, record) -> {
             if (record.isBehind(last.position())) {
-                throw new RejectedException("projection '" + Text.quote(name) + "' has not yet received " + last
-                        + "; wait for its position with Projection.whenProcessed, and then delete the stream");
+                throw new RejectedException(ProjectionDefinition.describe(name) + " has not yet received " + last
+                        + "; wait for its position with whenProcessed, and then delete the stream");
             }
         });
     }

@@ -1,11 +1,13 @@
 package io.distsync.event;
 
 import io.distsync.election.Candidacy;
+import io.distsync.election.CandidateOptions;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
 import io.distsync.lease.FencingToken;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,17 +25,34 @@ final class ProjectionRun<E> implements LeadershipListener {
 
     private static final FencingToken NO_TOKEN = new FencingToken(0, 0);
 
+    /** Exceeds the priority of every unversioned candidate. */
+    private static final int VERSIONED_PRIORITY = Integer.MAX_VALUE - ProjectionOptions.MAX_VERSION;
+
+    /** The work for which a node is a candidate. */
+    enum Role {
+        /** Writes the active generation and the rebuilds that operators request. */
+        OWNER,
+        /** Builds the generation of a higher version. */
+        UPGRADER
+    }
+
     private final ProjectionDefinition<E> definition;
     private final ProjectionControl control;
     private final SyncElections elections;
+    private final Role role;
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
     private @Nullable Candidacy candidacy;
     private volatile boolean stopped;
 
-    ProjectionRun(ProjectionDefinition<E> definition, ProjectionControl control, SyncElections elections) {
+    ProjectionRun(ProjectionDefinition<E> definition, ProjectionControl control, SyncElections elections, Role role) {
         this.definition = definition;
         this.control = control;
         this.elections = elections;
+        this.role = role;
+    }
+
+    Role role() {
+        return role;
     }
 
     /** Starts after the previous run has ended, because its handler may still be running. */
@@ -51,10 +70,21 @@ final class ProjectionRun<E> implements LeadershipListener {
             return;
         }
         if (definition.model().isShared()) {
-            candidacy = elections.join(definition.election(), this);
+            candidacy = elections.join(
+                    role == Role.OWNER ? definition.election() : definition.upgradeElection(), options(), this);
         } else {
             definition.events().threads().execute(() -> project(NO_TOKEN, () -> true));
         }
+    }
+
+    /** The highest version leads, and displaces a lower version immediately. */
+    private CandidateOptions options() {
+        return definition.version() == 1
+                ? elections.defaults()
+                : elections
+                        .defaults()
+                        .withPriority(VERSIONED_PRIORITY + definition.version())
+                        .withFailBack(Duration.ZERO);
     }
 
     /** Returns a future that completes when the projector has returned and this node has left the election. */
@@ -89,7 +119,8 @@ final class ProjectionRun<E> implements LeadershipListener {
         EventLog<E> events = definition.events();
         try {
             BooleanSupplier validity = () -> !stopped && !events.isClosed() && leads.getAsBoolean();
-            events.work().run(new Projector<>(new Tenure<>(definition, control, token, validity)));
+            Tenure<E> tenure = new Tenure<>(definition, control, token, validity);
+            events.work().run(role == Role.OWNER ? new Projector<>(tenure) : new Upgrader<>(tenure));
         } finally {
             returned.complete(null);
         }

@@ -5,12 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last known status of a projection.
+ * The last known status of a projection or an event handler.
  *
  * @param owner the name of the owning process, or {@code null} if there is none or the read model is in memory
  * @param problem the reason for the states {@code FAILED} and {@code RETRYING}
  * @param active the generation that readers use
- * @param rebuild the generation that will replace it, or {@code null} without a rebuild
+ * @param rebuild the generation that will replace it, or {@code null} without a rebuild. During an upgrade, it is the
+ *     generation of the higher version
  */
 public record ProjectionStatus(
         String store,

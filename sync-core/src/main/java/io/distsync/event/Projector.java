@@ -3,15 +3,12 @@ package io.distsync.event;
 import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
-import io.distsync.internal.concurrent.Backoff;
-import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +20,11 @@ import org.slf4j.LoggerFactory;
 final class Projector<E> implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(Projector.class);
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(5));
-    private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
+
+    static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
     /** Limits the delay while the feed is interrupted, and after the read model has lost writes. */
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final ProjectionDefinition<E> definition;
     private final ReadModel<E> model;
@@ -40,6 +37,7 @@ final class Projector<E> implements Runnable {
     private @Nullable Report storedReport;
     private long storedAtNanos;
     private long verifiedAtNanos;
+    private int unstoredSteps;
     private int retries;
 
     Projector(Tenure<E> tenure) {
@@ -67,6 +65,9 @@ final class Projector<E> implements Runnable {
     /** Returns when the commands change, a rebuild finishes or the term ends. */
     private void runUntilCommand() throws SQLException {
         Commands commands = takeOver();
+        if (commands == null) {
+            return;
+        }
         GenerationWriter<E> active = writer(report.active(), commands);
         GenerationWriter<E> rebuild = report.rebuild() == null ? null : writer(report.rebuild(), commands);
         if (!commands.stopped() && commands.parkedRetries() != report.parkedRetries()) {
@@ -92,6 +93,9 @@ final class Projector<E> implements Runnable {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
             }
         }
+        if (definition.isHandler() && !report.equals(storedReport)) {
+            store(report);
+        }
     }
 
     private Report reportOf(GenerationWriter<E> active, @Nullable GenerationWriter<E> rebuild) {
@@ -103,8 +107,11 @@ final class Projector<E> implements Runnable {
                 .orElse(next);
     }
 
-    /** The read model decides which generation is active, because the record may have been lost separately. */
-    private Commands takeOver() throws SQLException {
+    /**
+     * Returns {@code null} if the take-over must be repeated. The read model decides which generation is active, because
+     * the record may have been lost separately.
+     */
+    private @Nullable Commands takeOver() throws SQLException {
         control.takeCommandsChanged();
         ProjectionRecord record = control.takeOver(token);
         report = record.report();
@@ -118,6 +125,8 @@ final class Projector<E> implements Runnable {
             model.open(token, requested);
             model.activate(token, requested);
             active = requested;
+        } else if (!settleVersions(record, active)) {
+            return null;
         }
         cleanup.request(active);
         report = report.withGenerations(
@@ -127,6 +136,26 @@ final class Projector<E> implements Runnable {
         }
         storedAtNanos = time.nanos() - REPORT_INTERVAL.toNanos();
         return record.commands();
+    }
+
+    /** Completes an upgrade, and restarts a rebuild that a lower version has begun. Returns false after a change. */
+    private boolean settleVersions(ProjectionRecord record, long active) throws SQLException {
+        if (!model.isShared() || (definition.version() == 1 && record.serving() == 1 && record.upgrade() == null)) {
+            return true;
+        }
+        storedReport = null; // The switch replaces the report, so an outage must not store this copy.
+        if (!new Upgrader<>(tenure).settle(record, active)) {
+            control.show(null);
+            return false;
+        }
+        storedReport = report;
+        Commands commands = record.commands();
+        Checkpoint rebuild = commands.replaces(active) ? model.open(token, commands.generation()) : Checkpoint.START;
+        if (rebuild.equals(Checkpoint.START) || rebuild.version() >= definition.version()) {
+            return true;
+        }
+        control.command(stored -> stored.equals(commands) ? stored.rebuildAfter(active, stored.acceptsLoss()) : stored);
+        return false;
     }
 
     /** A failover of the read model can undo an activation or the last batch, and no further event may reveal that. */
@@ -140,6 +169,9 @@ final class Projector<E> implements Runnable {
                     "the read model of projection " + definition + " has another active generation");
         }
         active.verifyCheckpoint();
+        if (definition.isHandler()) {
+            active.discardPage(); // A slow handler must not receive an event long after it was erased.
+        }
     }
 
     private GenerationWriter<E> writer(Progress reported, Commands commands) throws SQLException {
@@ -156,29 +188,37 @@ final class Projector<E> implements Runnable {
     private void finishRebuild(Progress rebuilt) throws SQLException {
         model.activate(token, rebuilt.generation());
         store(report.withOutage(null).withGenerations(rebuilt, null));
-        LogEvent.PROJECTION_REBUILT
-                .on(log)
-                .log("Projection {} now serves generation {}", definition, rebuilt.generation());
+        tenure.logActivation(rebuilt.generation());
     }
 
     private void publish(Report next) {
         report = next;
-        if (!next.equals(storedReport) && time.nanos() - storedAtNanos >= REPORT_INTERVAL.toNanos()) {
+        if (!next.equals(storedReport) && isReportDue()) {
             store(next);
         } else {
             control.show(next);
         }
     }
 
+    /** The report of an event handler is its checkpoint, and each of its steps is one event. */
+    private boolean isReportDue() {
+        return time.nanos() - storedAtNanos >= REPORT_INTERVAL.toNanos()
+                || (definition.isHandler() && ++unstoredSteps >= SideEffects.MAX_UNSTORED_EVENTS);
+    }
+
     private void store(Report next) {
         report = next;
         control.store(next);
         storedReport = next;
+        unstoredSteps = 0;
         storedAtNanos = time.nanos();
     }
 
     private void onOutage(Throwable failure) {
         if (!tenure.isValid()) {
+            if (definition.isHandler() && !report.equals(storedReport)) {
+                tryStore(report);
+            }
             return;
         }
         if (retries == 0) {
@@ -186,16 +226,17 @@ final class Projector<E> implements Runnable {
         }
         Report retrying = report.withOutage(failure.getClass().getName());
         control.show(retrying);
+        tryStore(retrying);
+        tenure.backOff(retries++);
+    }
+
+    private void tryStore(Report next) {
         try {
             if (storedReport != null) {
-                store(retrying);
+                store(next);
             }
         } catch (RuntimeException e) {
-            log.debug("Failed to report the outage of projection {}", definition, e);
-        }
-        Future<?> backOff = control.wakeAfter(BACKOFF.delay(retries++));
-        while (tenure.isValid() && !backOff.isDone() && !control.hasChangedCommands()) {
-            control.awaitWakeUp(POLL_INTERVAL);
+            log.debug("Failed to store the report of projection {}", definition, e);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * each event takes effect exactly once. A rebuild fills a new <em>generation</em> of the contents while readers use the
  * active generation. A read model belongs to one projection.
  */
-public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel, SqlReadModel {
+public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel, SqlReadModel, SideEffects {
 
     ReadModel() {}
 
@@ -44,6 +44,16 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
 
     /** Directs readers to an open generation. */
     abstract void activate(FencingToken token, long generation) throws SQLException;
+
+    /** Returns a view for writing the generation of an {@link Upgrade}. It has its own fence, so the owner continues. */
+    ReadModel<E> forUpgrade() {
+        throw new UnsupportedOperationException("only a shared read model has versions");
+    }
+
+    /** Atomically excludes the writers of {@link #forUpgrade}, and directs readers to their generation. */
+    void promote(FencingToken token, long generation) throws SQLException {
+        throw new UnsupportedOperationException("only a shared read model has versions");
+    }
 
     /** Deletes the generations before the active generation. It runs beside the other methods, and calls the guard before each step. */
     abstract void deleteBefore(FencingToken token, long generation, Runnable guard) throws SQLException;

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.lease.FencingToken;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -34,6 +36,8 @@ public final class SqlReadModel<E> extends ReadModel<E> {
               next_generation BIGINT NOT NULL,
               next_progress VARCHAR(100) NOT NULL
             )""";
+
+    private static final String UPGRADE_SUFFIX = " (upgrade)";
 
     private final Transactions transactions;
     private final String name;
@@ -145,7 +149,9 @@ public final class SqlReadModel<E> extends ReadModel<E> {
 
     @Override
     long activeGeneration() throws SQLException {
-        return row().generation();
+        List<Row> found = new ArrayList<>();
+        transactions.run(connection -> select(connection).ifPresent(found::add));
+        return found.isEmpty() ? 0 : found.get(0).generation();
     }
 
     @Override
@@ -197,6 +203,39 @@ public final class SqlReadModel<E> extends ReadModel<E> {
                 "generation = next_generation, progress = next_progress WHERE next_generation = ? AND generation < ?",
                 generation,
                 generation));
+    }
+
+    /** Returns the same handler with a second row of the checkpoint table, in which only the next generation is used. */
+    @Override
+    SqlReadModel<E> forUpgrade() {
+        String row = name + UPGRADE_SUFFIX;
+        return of(
+                transactions,
+                row.length() <= ArgumentChecks.MAX_NAME_LENGTH
+                        ? row
+                        : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)) + UPGRADE_SUFFIX,
+                handler);
+    }
+
+    @Override
+    void promote(FencingToken token, long generation) throws SQLException {
+        SqlReadModel<E> upgrade = forUpgrade();
+        FencingToken last = Upgrade.finalToken(generation);
+        transactions.run(connection -> {
+            upgrade.update(connection, last, "token = ? WHERE next_generation = ?", last.toString(), generation);
+            String progress = upgrade.select(connection)
+                    .orElseThrow(() -> superseded(name))
+                    .nextProgress();
+            update(
+                    connection,
+                    token,
+                    "generation = ?, progress = ?, next_generation = ?, next_progress = ? WHERE generation < ?",
+                    generation,
+                    progress,
+                    generation,
+                    progress,
+                    generation);
+        });
     }
 
     @Override

@@ -78,6 +78,14 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
         return isTrimmed() ? "" : Binary.decode(stream, encoded, StoredEvent::readId);
     }
 
+    /** Returns the type name of a live event, without copying its data. */
+    String type() {
+        return Binary.decode(stream, encoded, in -> {
+            readId(in);
+            return in.readText();
+        });
+    }
+
     Body body() {
         return Binary.decode(stream, encoded, in -> {
             String id = readId(in);

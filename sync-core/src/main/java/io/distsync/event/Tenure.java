@@ -1,8 +1,11 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
+import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +15,7 @@ record Tenure<E>(
         ProjectionDefinition<E> definition, ProjectionControl control, FencingToken token, BooleanSupplier validity) {
 
     private static final Logger log = LoggerFactory.getLogger(Projector.class);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(5));
 
     boolean isValid() {
         return validity.getAsBoolean();
@@ -26,6 +30,23 @@ record Tenure<E>(
     /** Returns whether a failure may result from a shutdown, so that it says nothing about an event. */
     boolean isEnding() {
         return !isValid() || definition.events().work().isShuttingDown();
+    }
+
+    /** Returns the tenure for the generation of an upgrade, which has its own fence. */
+    Tenure<E> forUpgrade(FencingToken claim) {
+        return new Tenure<>(definition.withModel(definition.model().forUpgrade()), control, claim, validity);
+    }
+
+    /** Waits after an outage, unless a command arrives or the tenure ends. */
+    void backOff(int retries) {
+        Future<?> elapsed = control.wakeAfter(BACKOFF.delay(retries));
+        while (isValid() && !elapsed.isDone() && !control.hasChangedCommands()) {
+            control.awaitWakeUp(Projector.POLL_INTERVAL);
+        }
+    }
+
+    void logActivation(long generation) {
+        LogEvent.PROJECTION_REBUILT.on(log).log("Projection {} now serves generation {}", definition, generation);
     }
 
     void logRetry(String problem, Throwable cause) {

@@ -68,7 +68,7 @@ class EventRulesTest {
                 .asHexString()
                 .isEqualTo("02" + "02" + "01" + "02010D");
         assertThat(Chunk.position(new Version(1, 2, 3), 1)).isEqualTo(new Version(1, 127, 3));
-        assertThat(Checkpoint.parse("1:2:-3:4")).isEqualTo(new Checkpoint(new Version(1, 2, -3), 4));
+        assertThat(Checkpoint.parse("1:2:-3:4")).isEqualTo(new Checkpoint(new Version(1, 2, -3), 4, 1));
     }
 
     @Test
@@ -100,9 +100,10 @@ class EventRulesTest {
         ProjectionRecord.Commands outdated = ProjectionRecord.INITIAL.commands();
         ProjectionRecord.Commands requested = outdated.rebuildAfter(1, false);
 
-        assertThat(new ProjectionRecord(requested, failed).state()).isEqualTo(ProjectionStatus.State.FAILED);
+        assertThat(ProjectionRecord.INITIAL.with(requested).with(failed).state())
+                .isEqualTo(ProjectionStatus.State.FAILED);
         for (var commands : List.of(outdated, requested.cancelRebuild(), requested.rebuildAfter(1, false))) {
-            assertThat(new ProjectionRecord(commands, failed))
+            assertThat(ProjectionRecord.INITIAL.with(commands).with(failed))
                     .extracting(ProjectionRecord::state, ProjectionRecord::problem)
                     .containsExactly(ProjectionStatus.State.RUNNING, null);
         }

@@ -83,4 +83,28 @@ public abstract class EventStoreConformance {
             return EventStoreConformance.this.createFixture();
         }
     }
+
+    @Nested
+    class Versions extends ProjectionVersionConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Handlers extends HandlerConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Filters extends EventFilterConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
 }

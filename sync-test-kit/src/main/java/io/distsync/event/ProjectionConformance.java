@@ -98,8 +98,8 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         ProjectionRegistry.records(node.service(), node.store.name())
                 .update(
                         "sum",
-                        record -> new ProjectionRecord(
-                                record.commands().retryParked(), record.report().with(parked)));
+                        record -> record.with(record.commands().retryParked())
+                                .with(record.report().with(parked)));
 
         Running restarted = start(node, Kind.MAP, FailurePolicy.PARK);
 

@@ -1,0 +1,69 @@
+package io.distsync.event;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event types that a projection, an event handler or a subscription needs. The consumer passes over the other
+ * events without decoding them, and its checkpoint still advances. Immutable.
+ */
+public final class EventFilter {
+
+    private static final EventFilter ALL = new EventFilter(null, Set.of());
+
+    private final @Nullable List<Class<?>> classes;
+    private final Set<String> ignoredNames;
+
+    private EventFilter(@Nullable List<Class<?>> classes, Set<String> ignoredNames) {
+        this.classes = classes;
+        this.ignoredNames = ignoredNames;
+    }
+
+    /** Returns the filter that ignores nothing, so an event of an unknown type stops the consumer. */
+    public static EventFilter all() {
+        return ALL;
+    }
+
+    /**
+     * Returns a filter for the instances of the given classes and interfaces. It ignores all other types, including those
+     * that this node does not know. An event with an upcaster is decoded, because only the result shows its class.
+     *
+     * @throws IllegalArgumentException if no class is given
+     */
+    public static EventFilter only(Class<?>... classes) {
+        ArgumentChecks.atLeast("the number of classes in a filter", classes.length, 1);
+        return new EventFilter(List.of(classes), Set.of());
+    }
+
+    /**
+     * Returns a filter that ignores the given {@linkplain RecordedEvent#type() stored type names}, which this node does
+     * not need to know. Any other unknown type still stops the consumer.
+     */
+    public static EventFilter ignoring(String... typeNames) {
+        List<String> names = List.of(typeNames);
+        names.forEach(name -> ArgumentChecks.name("type name", name));
+        return new EventFilter(null, Set.copyOf(names));
+    }
+
+    /** Rejects a class that no event can have, because the consumer would silently receive nothing. */
+    EventFilter checkedAgainst(EventTypes<?> types) {
+        if (classes != null) {
+            classes.forEach(types::requireSubtypeOf);
+        }
+        return this;
+    }
+
+    /** Returns whether the event must be decoded. */
+    boolean mayAccept(StoredEvent event, EventTypes<?> types) {
+        if (classes == null) {
+            return ignoredNames.isEmpty() || !ignoredNames.contains(event.type());
+        }
+        String type = event.type();
+        return classes.stream().anyMatch(each -> types.mayDecodeTo(type, each));
+    }
+
+    boolean accepts(RecordedEvent<?> event) {
+        return classes == null || classes.stream().anyMatch(each -> each.isInstance(event.data()));
+    }
+}

@@ -1,0 +1,66 @@
+package io.distsync.event;
+
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of an {@link EventHandler}. The start applies only when the cluster first sees the handler's name; afterwards
+ * the handler continues at its checkpoint. By default, a handler receives all event types, and a failing event stops it
+ * after 30 seconds. Immutable; the {@code with} methods return copies.
+ */
+public final class EventHandlerOptions {
+
+    private final @Nullable Version start;
+    private final ProjectionOptions processing;
+
+    private EventHandlerOptions(@Nullable Version start, ProjectionOptions processing) {
+        this.start = start;
+        this.processing = processing;
+    }
+
+    /**
+     * Returns options for a handler of the events that are appended after its first definition. For a bean, these are
+     * the events after the creation of the {@link EventStore} bean. If the store is unavailable at that moment, the
+     * handler later finds its start by the {@linkplain RecordedEvent#time() times} of the events.
+     */
+    public static EventHandlerOptions fromNow() {
+        return new EventHandlerOptions(null, ProjectionOptions.defaults());
+    }
+
+    /** Returns options for a handler that starts with the oldest retained event. */
+    public static EventHandlerOptions fromBeginning() {
+        return after(Version.ABSENT);
+    }
+
+    /** Returns options for a handler that starts after the position of an event, such as the checkpoint of its predecessor. */
+    public static EventHandlerOptions after(Version position) {
+        return new EventHandlerOptions(Objects.requireNonNull(position, "position"), ProjectionOptions.defaults());
+    }
+
+    /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
+    public EventHandlerOptions withFailurePolicy(FailurePolicy value) {
+        return new EventHandlerOptions(start, processing.withFailurePolicy(value));
+    }
+
+    /** Returns a copy with another {@linkplain ProjectionOptions#withRetryTime retry time}, from 0 to 1 day. */
+    public EventHandlerOptions withRetryTime(Duration value) {
+        return new EventHandlerOptions(start, processing.withRetryTime(value));
+    }
+
+    /** Returns a copy that handles only some event types. */
+    public EventHandlerOptions withFilter(EventFilter value) {
+        return new EventHandlerOptions(start, processing.withFilter(value));
+    }
+
+    /** Returns {@code null} for a handler that starts now. */
+    @Nullable
+    Version start() {
+        return start;
+    }
+
+    ProjectionOptions processing() {
+        return processing;
+    }
+}

@@ -1,0 +1,83 @@
+package io.distsync.event;
+
+import io.distsync.internal.message.Text;
+import java.time.Duration;
+import java.util.Objects;
+
+/** The options of a {@link Projection}. Immutable; the {@code with} methods return copies. */
+public final class ProjectionOptions {
+
+    static final int MAX_VERSION = 10_000;
+
+    private static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
+    private static final ProjectionOptions DEFAULTS =
+            new ProjectionOptions(1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all());
+
+    private final int version;
+    private final FailurePolicy policy;
+    private final Duration retryTime;
+    private final EventFilter filter;
+
+    private ProjectionOptions(int version, FailurePolicy policy, Duration retryTime, EventFilter filter) {
+        this.version = version;
+        this.policy = policy;
+        this.retryTime = retryTime;
+        this.filter = filter;
+    }
+
+    /** Returns the options for version 1 and all event types. A failing event stops the projection after 30 seconds. */
+    public static ProjectionOptions defaults() {
+        return DEFAULTS;
+    }
+
+    /**
+     * Returns a copy with the version of the projection's code. Raise it when the code derives other rows from the same
+     * events. The nodes with the higher version then build a new generation, while the older nodes keep the active
+     * generation current. A generation is only written by the version that has started it. The version has no effect on
+     * a {@link MemoryReadModel}, which each node builds with its own code.
+     *
+     * @param value from 1 to 10,000
+     */
+    public ProjectionOptions withVersion(int value) {
+        return new ProjectionOptions(ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter);
+    }
+
+    /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
+    public ProjectionOptions withFailurePolicy(FailurePolicy value) {
+        return new ProjectionOptions(version, Objects.requireNonNull(value, "policy"), retryTime, filter);
+    }
+
+    /**
+     * Returns a copy with the sum of the growing delays between the attempts at a failing event. Each event gets at least
+     * three attempts.
+     *
+     * @param value from 0 to 1 day
+     */
+    public ProjectionOptions withRetryTime(Duration value) {
+        if (Objects.requireNonNull(value, "retryTime").isNegative() || value.compareTo(MAX_RETRY_TIME) > 0) {
+            throw new IllegalArgumentException("retryTime must be between 0 and 1 day, but is " + Text.of(value));
+        }
+        return new ProjectionOptions(version, policy, value, filter);
+    }
+
+    /** Returns a copy that applies only some event types. Raise the version when the filter admits further stored events. */
+    public ProjectionOptions withFilter(EventFilter value) {
+        return new ProjectionOptions(version, policy, retryTime, Objects.requireNonNull(value, "filter"));
+    }
+
+    int version() {
+        return version;
+    }
+
+    FailurePolicy policy() {
+        return policy;
+    }
+
+    Duration retryTime() {
+        return retryTime;
+    }
+
+    EventFilter filter() {
+        return filter;
+    }
+}

@@ -1,0 +1,109 @@
+package io.distsync.event;
+
+import io.distsync.lease.FencingToken;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents the action of an {@link EventHandler} as a read model with one generation. The checkpoint is in memory and
+ * moves with each event, so a term repeats no event that has succeeded. The position in the stored report is the durable
+ * checkpoint, from which the next term starts.
+ */
+final class SideEffects<E> extends ReadModel<E> {
+
+    /* Threads. Only the projector uses the mutable fields. The runs of successive terms do not overlap. */
+
+    static final long GENERATION = 1;
+
+    /** The number of events after which the owner stores its checkpoint at the latest. */
+    static final int MAX_UNSTORED_EVENTS = 100;
+
+    private final EventHandler.Action<E> action;
+    private final HandlerStart start;
+    private final TimeSource time;
+    private volatile @Nullable FencingToken term;
+    private volatile Checkpoint checkpoint = Checkpoint.START;
+    private volatile long checkpointMillis;
+
+    SideEffects(EventHandler.Action<E> action, HandlerStart start, TimeSource time) {
+        this.action = Objects.requireNonNull(action, "action");
+        this.start = start;
+        this.time = time;
+    }
+
+    HandlerStart start() {
+        return start;
+    }
+
+    /** Starts a new term at the stored checkpoint. Within a term, the checkpoint in memory is never behind. */
+    void continueAt(FencingToken token, ProjectionRecord record) {
+        if (!token.equals(term)) {
+            term = token;
+            checkpoint = Checkpoint.START.at(record.report().active().position());
+            checkpointMillis = Objects.requireNonNullElse(record.checkpointMillis(), start.epochMillis());
+        }
+    }
+
+    /** Returns a time at which the store still had the event at the checkpoint. */
+    long checkpointMillis() {
+        return checkpointMillis;
+    }
+
+    /** Returns a position that precedes all events that the store has accepted since it lost the checkpoint. */
+    Version beforeLoss(Positions positions) {
+        return positions.before(checkpointMillis - Positions.DISORDER.toMillis());
+    }
+
+    @Override
+    boolean isShared() {
+        return true;
+    }
+
+    @Override
+    void takeOver(FencingToken token) {}
+
+    @Override
+    long activeGeneration() {
+        return GENERATION;
+    }
+
+    @Override
+    Checkpoint open(FencingToken token, long generation) {
+        return checkpoint;
+    }
+
+    @Override
+    void apply(
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard) {
+        for (RecordedEvent<E> event : events) {
+            guard.run();
+            try {
+                action.handle(event, token);
+            } catch (Exception e) {
+                throw SideEffects.<RuntimeException>unchecked(e);
+            }
+            checkpointMillis = Math.min(event.time().toEpochMilli(), time.epochMillis());
+        }
+        checkpoint = to;
+    }
+
+    /** Throws the exception without a wrapper, because the status names its class. The writer catches every type. */
+    @SuppressWarnings("unchecked")
+    private static <T extends Exception> RuntimeException unchecked(Exception failure) throws T {
+        throw (T) failure;
+    }
+
+    @Override
+    void activate(FencingToken token, long generation) {}
+
+    @Override
+    void deleteBefore(FencingToken token, long generation, Runnable guard) {}
+}

@@ -1,0 +1,297 @@
+package io.distsync.event;
+
+import static io.distsync.event.Accounts.fill;
+import static io.distsync.event.EventHandlerOptions.fromBeginning;
+import static io.distsync.event.EventHandlerOptions.fromNow;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.error.RejectedException;
+import io.distsync.event.Accounts.Event;
+import io.distsync.event.ProjectionStatus.State;
+import io.distsync.lease.FencingToken;
+import io.distsync.version.Version;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The rules for event handlers. */
+abstract class HandlerConformance extends ProjectionTestBase {
+
+    private record Call(String node, long amount, String id, FencingToken token) {}
+
+    private final List<Call> calls = new CopyOnWriteArrayList<>();
+
+    private EventHandler define(Node node, EventHandlerOptions options, LongConsumer during) {
+        return node.store.handler("mail", options.withRetryTime(Duration.ZERO), (event, token) -> {
+            calls.add(new Call(node.name(), event.data().amount(), event.id(), token));
+            during.accept(event.data().amount());
+            if (event.data().amount() == POISON && !repaired) {
+                throw new IOException("poison");
+            }
+        });
+    }
+
+    private EventHandler start(Node node, EventHandlerOptions options) {
+        return define(node, options, amount -> {}).start(node.elections);
+    }
+
+    private EventHandler startPausingAt(long pausedAmount, Node node, Pause pause) {
+        return define(node, fromBeginning(), amount -> {
+                    if (amount == pausedAmount) {
+                        pause.pass();
+                    }
+                })
+                .start(node.elections);
+    }
+
+    private List<Long> amounts() {
+        return calls.stream().map(Call::amount).toList();
+    }
+
+    private List<Long> amountsAt(EventHandler handler, Version position) {
+        assertThat(handler.whenProcessed(position)).succeedsWithin(BOUND);
+        return amounts();
+    }
+
+    private static ProjectionStatus when(EventHandler handler, State state) {
+        return eventually().until(handler::status, status -> status.state() == state);
+    }
+
+    @Test
+    @DisplayName("V9: one owner handles the events in order, and its successor continues with a higher token")
+    void oneOwner() {
+        Node first = new Node();
+        Node second = new Node();
+        first.book("a", 1);
+        EventHandler owner = start(first, fromBeginning());
+        when(owner, State.RUNNING);
+        EventHandler standby = start(second, fromBeginning());
+        amountsAt(owner, second.book("b", 2, 3));
+
+        owner.close();
+
+        assertThat(amountsAt(standby, first.book("a", 4))).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(calls)
+                .extracting(Call::node)
+                .containsExactly(first.name(), first.name(), first.name(), second.name());
+        assertThat(calls)
+                .extracting(Call::id)
+                .isEqualTo(first.all().stream().map(RecordedEvent::id).toList());
+        assertThat(calls.get(3).token()).isGreaterThan(calls.get(2).token());
+    }
+
+    @Test
+    @DisplayName("V10: the first definition fixes 'now' for the cluster, even if a later node becomes the first owner")
+    void startsNow() {
+        Node early = new Node();
+        early.book("a", 1);
+        define(early, fromNow(), amount -> {}).close();
+        Version end = early.book("a", 2);
+
+        assertThat(amountsAt(start(new Node(), fromNow()), end)).containsExactly(2L);
+    }
+
+    @Test
+    @DisplayName("V10: during a startup, 'now' is the beginning of that startup")
+    void startsWithApplication() {
+        Node node = new Node();
+        node.book("a", 1);
+        node.store.processing().beginStartup();
+        Version end = node.book("a", 2);
+
+        assertThat(amountsAt(start(node, fromNow()), end)).containsExactly(2L);
+    }
+
+    @Test
+    @DisplayName("V10: a handler starts after a given position, and a later option does not move its checkpoint")
+    void startsAfterPosition() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        try (EventHandler handler = start(node, EventHandlerOptions.after(first))) {
+            amountsAt(handler, node.book("a", 2));
+        }
+
+        assertThat(amountsAt(start(node, fromBeginning()), node.book("a", 3))).containsExactly(2L, 3L);
+    }
+
+    @Test
+    @DisplayName("V9: an owner that continues after its term has ended makes no further call")
+    void pausedOwner() {
+        Node paused = new Node();
+        Version end = paused.book("a", 1, 2, 3);
+        Pause pause = new Pause();
+        EventHandler handler = startPausingAt(2, paused, pause);
+        pause.awaitReached();
+        FencingToken ended = calls.get(0).token();
+
+        paused.wakeAfter(LEASE.multipliedBy(2));
+        pause.release();
+
+        amountsAt(handler, end);
+        assertThat(calls)
+                .filteredOn(call -> call.token().equals(ended))
+                .extracting(Call::amount)
+                .containsExactly(1L, 2L);
+    }
+
+    @Test
+    @DisplayName("V9: the stored checkpoint is at most 100 events behind")
+    void boundsRepeats() {
+        Node node = new Node();
+        fill(node.store, "a", 250);
+        node.book("a", 2);
+        Pause pause = new Pause();
+        startPausingAt(2, node, pause);
+        pause.awaitReached();
+
+        Version stored = ProjectionRegistry.records(node.service(), node.store.name())
+                .get(ProjectionDefinition.handlerKey("mail"))
+                .orElseThrow()
+                .value()
+                .report()
+                .active()
+                .position();
+
+        assertThat(node.store.readAll(stored, 1_000)).hasSizeLessThanOrEqualTo(100);
+    }
+
+    @Test
+    @DisplayName("V9: a shutdown finishes the current event and stores its checkpoint")
+    void shutdown() {
+        Node leaving = new Node();
+        Version end = leaving.book("a", 1, 2, 3);
+        Pause pause = new Pause();
+        startPausingAt(2, leaving, pause);
+        pause.awaitReached();
+        EventHandler successor = start(new Node(), fromBeginning());
+
+        CompletableFuture<Void> suspended = leaving.store.processing().suspend();
+        assertThat(suspended).isNotDone();
+        pause.release();
+
+        assertThat(amountsAt(successor, end)).containsExactly(1L, 2L, 3L);
+        assertThat(calls.get(2).node()).isNotEqualTo(leaving.name());
+    }
+
+    @Test
+    @DisplayName("V9: a stopped handler makes no further call until it is resumed")
+    void stops() {
+        Node node = new Node();
+        Version end = node.book("a", 1, 2);
+        Pause pause = new Pause();
+        EventHandler handler = startPausingAt(1, node, pause);
+        pause.awaitReached();
+
+        handler.stop();
+        when(handler, State.STOPPED);
+        pause.release();
+        amountsAt(handler, node.all().get(0).position());
+        handler.close();
+
+        assertThat(amounts()).containsExactly(1L);
+        EventHandler restarted = start(node, fromBeginning());
+        restarted.resume();
+        assertThat(amountsAt(restarted, end)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    @DisplayName("V11: the retries of a failing event repeat no other event, and an operator can skip it")
+    void failingEvent() {
+        Node node = new Node();
+        Version end = node.book("a", 1, 2, POISON, 3);
+        EventHandler handler = start(node, fromBeginning());
+
+        assertThat(when(handler, State.FAILED).problem()).contains("event 3", "IOException");
+        handler.skip();
+
+        assertThat(amountsAt(handler, end))
+                .filteredOn(amount -> amount != POISON)
+                .containsExactly(1L, 2L, 3L);
+        assertThat(handler.status().active().skipped()).isEqualTo(1);
+    }
+
+    @Test
+    @DisplayName("V11: a handler parks a failing event, and handles it on command")
+    void parkedEvent() {
+        Node node = new Node();
+        Version end = node.book("a", 1, POISON, 2);
+        EventHandler handler = start(node, fromBeginning().withFailurePolicy(FailurePolicy.PARK));
+        amountsAt(handler, end);
+        assertThat(handler.status().active().parked()).hasSize(1);
+        repaired = true;
+        calls.clear();
+
+        handler.retryParked();
+
+        eventually().until(() -> handler.status().active().parked().isEmpty());
+        assertThat(amountsAt(handler, node.book("a", 3))).containsExactly(POISON, 3L);
+    }
+
+    @Test
+    @DisplayName("V9: the rebuild of a projection with the same name on another node replays nothing")
+    void sameName() {
+        Node node = new Node();
+        Node other = new Node();
+        EventHandler handler = start(node, fromBeginning());
+        amountsAt(handler, node.book("a", 1));
+        ReadModel<Event> sum = model(other, Kind.MAP, Event::amount).contents();
+        Projection projection = other.store.projection("mail", sum).start(other.elections);
+
+        projection.rebuild();
+
+        eventually().until(() -> projection.status().active().number() == 2);
+        assertThat(amountsAt(handler, node.book("a", 2))).containsExactly(1L, 2L);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.store.projection("mail", sum))
+                .withMessageContaining("need different names");
+    }
+
+    @Test
+    @DisplayName("V11: a handler whose checkpoint is gone stops, and misses no later event when it is resumed")
+    void lostCheckpoint() {
+        Node node = new Node();
+        try (EventHandler handler = start(node, fromBeginning())) {
+            amountsAt(handler, node.book("a", 1));
+        }
+        node.book("a", 2);
+        Version lost = inOtherHistory(node.book("a", 3));
+        ProjectionRegistry.records(node.service(), node.store.name())
+                .update(
+                        ProjectionDefinition.handlerKey("mail"),
+                        record -> record.with(
+                                record.report().with(record.report().active().at(lost))));
+        EventHandler handler = start(node, fromBeginning());
+
+        assertThat(when(handler, State.FAILED).problem()).contains("is gone", "resume-accepting-loss");
+        assertThat(amounts()).containsExactly(1L);
+        handler.resumeAcceptingLoss();
+
+        assertThat(amountsAt(handler, node.book("a", 4))).endsWith(2L, 3L, 4L);
+    }
+
+    @Test
+    @DisplayName("V11: a trim or a deletion that would pass the checkpoint is refused until the handler is removed")
+    void trim() {
+        Node node = new Node();
+        Node operator = new Node();
+        Version before = node.book("a", 1);
+        define(node, fromNow(), amount -> {}).close();
+        Version end = node.book("a", 2);
+
+        assertThatThrownBy(() -> operator.store.trim(end))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("event handler 'mail'");
+        assertThatThrownBy(() -> operator.store.deleteStream("a", Expected.any()))
+                .isInstanceOf(RejectedException.class);
+        assertThat(operator.store.trim(before)).isEqualTo(1);
+        assertThat(operator.store.removeHandler("mail")).isTrue();
+        assertThat(operator.store.trim(end)).isEqualTo(1);
+    }
+}
