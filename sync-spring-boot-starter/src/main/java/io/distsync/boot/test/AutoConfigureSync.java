@@ -14,8 +14,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>In a test slice such as {@code @WebMvcTest}, this annotation adds the service, injected handles and maps, locks,
  * semaphores, counters, elections, the registry, caches, live configuration and shards. It also starts projections, and
- * enables {@code @SyncListener}, {@code @SyncLocked}, {@code @LeaderOnly} and {@code @EachShard}. In a
+ * enables {@code @SyncListener}, {@code @SyncLocked}, {@code @SyncJob}, {@code @LeaderOnly} and {@code @EachShard}. In a
  * {@code @SpringBootTest}, it replaces Redis, Kafka and Raft. See {@link SyncTestStore} for the data that is cleared.
+ *
+ * <p>No job starts by itself. {@link SyncTestJobs} runs jobs and moves their clock.
  *
  * <p>With {@code sync-jdbc} on the class path, it also adds {@code SyncTransactions}. Joined commits then commit or roll back
  * with the Spring transaction, on any database.

@@ -4,10 +4,15 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncServiceCustomizer;
+import io.distsync.boot.internal.JobsCustomizer;
 import io.distsync.boot.internal.StoreResetListener;
+import io.distsync.job.SyncJobs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
 /** Auto-configuration for the in-memory store of {@link AutoConfigureSync} tests. */
@@ -33,5 +38,33 @@ public final class SyncTestAutoConfiguration {
     @Bean
     SyncServiceCustomizer syncTestStrictTypes() {
         return builder -> builder.strictTypes(true);
+    }
+
+    /** Jobs that the application defines itself keep their own clock. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingBean(value = SyncJobs.class, search = SearchStrategy.CURRENT)
+    static class JobsConfiguration {
+
+        private final TestClock clock = new TestClock();
+
+        @Bean
+        JobsCustomizer syncTestJobClock() {
+            return builder -> builder.clock(clock);
+        }
+
+        @Bean
+        JobResults syncTestJobResults() {
+            return new JobResults();
+        }
+
+        @Bean
+        SyncTestJobs syncTestJobs(ObjectProvider<SyncJobs> jobs, JobResults results) {
+            return new SyncTestJobs(jobs, clock, results);
+        }
+
+        @Bean
+        JobIsolation syncTestJobIsolation(SyncTestJobs jobs, JobResults results) {
+            return new JobIsolation(jobs, results);
+        }
     }
 }

@@ -33,7 +33,7 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
     }
 
     /**
-     * Deletes all states, entries, fences, locks, permits, counters, cached values, configuration and events, but keeps
+     * Deletes all states, entries, fences, locks, permits, counters, cached values, configuration, jobs and events, but keeps
      * elections, registrations, shards and other topics with {@link Trait#KEPT_ON_RESET}. Waits for listener calls in
      * progress. After this method returns, listener methods receive no earlier change.
      */

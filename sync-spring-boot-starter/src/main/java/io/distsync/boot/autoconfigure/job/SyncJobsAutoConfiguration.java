@@ -52,7 +52,7 @@ public final class SyncJobsAutoConfiguration {
                 .stopTimeout(properties.stopTimeoutWithin(phaseTimeout))
                 .maxClockSkew(properties.maxClockSkew())
                 .time(time)
-                .metrics(metrics.getIfAvailable(() -> JobMetrics.NONE))
+                .metrics(new CompositeJobMetrics(metrics.orderedStream().toList()))
                 .stopped();
         if (properties.namespace() != null) {
             builder.namespace(properties.namespace());
