@@ -417,6 +417,24 @@
                   </artifactItems>
                 </configuration>
               </execution>
+              <execution>
+                <!-- Copies WebFlux for ReactiveJobsEndpointTest. -->
+                <id>webflux</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/webflux</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                  <artifactItems>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-webflux</artifactId></artifactItem>
+                    <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-webflux</artifactId></artifactItem>
+                    <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-http-codec</artifactId></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -196,7 +196,7 @@ public record SyncProperties(
      * Metrics properties.
      *
      * @param maxTopics Maximum number of topics with their own meters. Additional topics share the tag value "other".
-     *     Also limits the number of services with meters. From 0 to 10000.
+     *     Also limits the number of services and jobs with meters. From 0 to 10000.
      */
     public record Metrics(@DefaultValue("100") int maxTopics) {
 

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.endpoint;
 
 import io.distsync.internal.log.LogEvent;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,9 @@ import org.springframework.core.env.Environment;
 record OpenWritesCheck(ListableBeanFactory beans, Environment environment) implements SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(OpenWritesCheck.class);
+
+    /** The writes of all other endpoints exist only with their own {@code access} property. */
+    private static final Set<String> FOLLOW_THE_DEFAULT = Set.of("syncconfig", "syncprojections", "syncraft");
 
     @Override
     public void afterSingletonsInstantiated() {
@@ -35,6 +39,7 @@ record OpenWritesCheck(ListableBeanFactory beans, Environment environment) imple
             if (type != null
                     && endpoint != null
                     && type.getName().startsWith("io.distsync.boot.")
+                    && FOLLOW_THE_DEFAULT.contains(endpoint.id())
                     && isOpenedByDefault(endpoint, resolver)) {
                 LogEvent.ENDPOINT_WRITES_OPEN
                         .on(log)
