@@ -171,6 +171,45 @@ groups:
         annotations:
           summary: "Shards of {{ $labels.group }} have no owner"
           runbook: docs/operations/runbook-recipes.md#shards-have-no-owner
+      # Every node reports each job of the cluster. A node that cannot reach the store has old values, so it is left out.
+      - alert: SyncJobOverdue
+        expr: >-
+          min by (application, name) (sync_jobs_overdue_seconds
+          unless on (application, instance) sync_backend_unreachable_seconds > 0) > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Job {{ $labels.name }} is overdue by {{ $value | humanizeDuration }}"
+          runbook: docs/operations/runbook-jobs.md#a-job-is-overdue
+      - alert: SyncJobFailing
+        expr: >-
+          min by (application, name) (sync_jobs_failures_attempts
+          unless on (application, instance) sync_backend_unreachable_seconds > 0) >= 3
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Job {{ $labels.name }} has failed {{ $value }} times in a row"
+          runbook: docs/operations/runbook-jobs.md#a-job-keeps-failing
+      - alert: SyncJobRunningLong
+        expr: >-
+          min by (application, name) (sync_jobs_running_seconds
+          unless on (application, instance) sync_backend_unreachable_seconds > 0) > 3600
+        for: 1m
+        labels:
+          severity: info
+        annotations:
+          summary: "Job {{ $labels.name }} has been running for {{ $value | humanizeDuration }}"
+          runbook: docs/operations/runbook-jobs.md#a-run-does-not-end
+      - alert: SyncJobsBlocked
+        expr: max by (application, instance) (sync_jobs_blocked) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot run {{ $value }} of its jobs"
+          runbook: docs/operations/runbook-jobs.md#a-node-cannot-run-its-jobs
       - alert: SyncProjectionFailed
         expr: max by (application, store, projection) (sync_projection_state{state="failed"}) > 0
         for: 1m

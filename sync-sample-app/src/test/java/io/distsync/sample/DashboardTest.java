@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.SyncJob;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
@@ -269,5 +270,9 @@ class DashboardTest {
 
         @LeaderOnly("importer")
         public void run() {}
+
+        /** Registers the meters of a job. */
+        @SyncJob(name = "dashboard", fixedRateString = "1d")
+        public void job() {}
     }
 }
