@@ -1,5 +1,6 @@
 package io.distsync.job;
 
+import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
@@ -31,11 +32,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The blocking operations on stored jobs. They work on any node, whether or not it has scheduled the job. Thread-safe. */
 final class JobCommands {
+
+    /** Leaves room for the check of the definition. */
+    private static final int DELETES_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
 
     private final Context context;
     private final JobDriver driver;
@@ -51,8 +53,8 @@ final class JobCommands {
         return new ServiceClosedException("the jobs are closed");
     }
 
-    /** Changes the definition, and returns when the local view shows the change. */
-    Definition update(String name, UnaryOperator<Definition> change) {
+    /** Changes the definition, and returns its new entry when the local view shows the change. */
+    Versioned<StoredJobEntry> update(String name, UnaryOperator<Definition> change) {
         String key = Slot.DEFINITION + name;
         await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
         Optional<Versioned<StoredJobEntry>> current = map.get(key);
@@ -63,9 +65,9 @@ final class JobCommands {
             CommitOutcome<StoredJobEntry> outcome = map.commit(commit -> commit.expect(key, entry.version())
                     .put(key, StoredJobEntry.of(changed))
                     .select(Selection.keys(key)));
-            if (outcome.isCommitted()) {
+            if (outcome instanceof CommitOutcome.Committed<StoredJobEntry> committed) {
                 await(whenViewHas(outcome.head()));
-                return changed;
+                return committed.written().get(0).versioned();
             }
             current = outcome.selected().entries().stream().findFirst().map(MapEntry::versioned);
         }
@@ -74,8 +76,8 @@ final class JobCommands {
     /** Requests a manual run, and returns its due time. */
     Instant trigger(String name) {
         long now = storeTime();
-        return Instant.ofEpochMilli(
-                update(name, stored -> stored.withRequest(now)).requested());
+        StoredJobEntry entry = update(name, stored -> stored.withRequest(now)).value();
+        return Instant.ofEpochMilli(Objects.requireNonNull(entry.definition()).requested());
     }
 
     private long storeTime() {
@@ -129,34 +131,47 @@ final class JobCommands {
         }
         long now = storeTime();
         AtomicReference<Definition> before = new AtomicReference<>();
-        update(name, stored -> {
+        Versioned<StoredJobEntry> paused = update(name, stored -> {
             before.set(stored);
             return new Definition(stored.schedule(), now, now, true, 0);
         });
         try {
+            List<MapEntry<StoredJobEntry>> states = entries(Slot.STATE, name, key -> Slot.parse(Slot.STATE, key));
             if (!hasAttempt(name)) {
-                deleteEntries(name);
+                deleteEntries(name, paused, states);
                 return;
             }
-            update(name, paused -> Objects.requireNonNull(before.get()));
+            update(name, stored -> Objects.requireNonNull(before.get()));
         } catch (NotAppliedException e) {
             throw new OutcomeUnknownException(
-                    "job '" + Text.quote(name) + "' is paused and may be partly deleted; delete it again", e);
+                    "job '" + Text.quote(name) + "' may be paused and partly deleted; delete it again", e);
         }
         throw running(name);
     }
 
-    private void deleteEntries(String name) {
-        List<String> keys = Stream.of(
-                        entries(Slot.HISTORY, name, Slot::ofHistoryKey),
-                        entries(Slot.STATE, name, key -> Slot.parse(Slot.STATE, key)))
-                .flatMap(entries -> entries.stream().map(MapEntry::key))
-                .collect(Collectors.toCollection(ArrayList::new));
-        keys.add(Slot.DEFINITION + name);
+    /** A pause does not prevent manual runs. Each commit therefore checks that no request or claim has overtaken it. */
+    private void deleteEntries(
+            String name, Versioned<StoredJobEntry> definition, List<MapEntry<StoredJobEntry>> states) {
+        String key = Slot.DEFINITION + name;
+        List<Consumer<CommitBuilder<StoredJobEntry>>> deletes = new ArrayList<>();
+        for (MapEntry<StoredJobEntry> state : states) {
+            deletes.add(commit ->
+                    commit.expect(state.key(), state.versioned().version()).delete(state.key()));
+        }
+        entries(Slot.HISTORY, name, Slot::ofHistoryKey)
+                .forEach(item -> deletes.add(commit -> commit.delete(item.key())));
+        deletes.add(commit -> commit.delete(key));
         Version head = Version.ABSENT;
-        for (int from = 0; from < keys.size(); from += Limits.MAX_MUTATIONS) {
-            List<String> batch = keys.subList(from, Math.min(keys.size(), from + Limits.MAX_MUTATIONS));
-            head = map.commit(commit -> batch.forEach(commit::delete)).head();
+        for (int from = 0; from < deletes.size(); from += DELETES_PER_COMMIT) {
+            var batch = deletes.subList(from, Math.min(deletes.size(), from + DELETES_PER_COMMIT));
+            CommitOutcome<StoredJobEntry> outcome = map.commit(commit -> {
+                commit.expect(key, definition.version());
+                batch.forEach(delete -> delete.accept(commit));
+            });
+            if (!outcome.isCommitted()) {
+                throw new RejectedException("a run or another command has changed the job");
+            }
+            head = outcome.head();
         }
         await(whenViewHas(head));
     }

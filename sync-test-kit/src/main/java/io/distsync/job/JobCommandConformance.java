@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.distsync.error.RejectedException;
+import io.distsync.error.SyncException;
 import io.distsync.lease.FencingToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -117,6 +119,26 @@ public abstract class JobCommandConformance extends JobFailureConformance {
         assertThat(operator.jobs.history(JOB)).isEmpty();
         moveTo(400, worker);
         assertRan(100, 400);
+    }
+
+    @Test
+    @DisplayName("J14: a deletion that a manual run overtakes fails, and the run keeps its claim")
+    void runOvertakesADeletion() {
+        Blocker blocker = new Blocker();
+        Node worker = new Node().schedule(JOB, EVERY_100, OPTIONS, blocker);
+        Node operator = new Node();
+        operator.connection.cutAfterNextCommit();
+        CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> operator.jobs.delete(JOB));
+        soon().until(() -> operator.connection.commitsSent.get() > 1);
+        worker.jobs.trigger(JOB);
+        blocker.awaitRun();
+
+        operator.connection.heal();
+
+        assertThat(deletion).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(SyncException.class);
+        blocker.open();
+        settle(worker);
+        assertThat(operator.outcomes()).containsExactly(SUCCEEDED);
     }
 
     @Test

@@ -32,6 +32,7 @@ final class JobConnection extends DelegatingBackend {
 
     private final Supplier<Optional<Instant>> storeClock;
     private volatile CompletableFuture<Void> healed = CompletableFuture.completedFuture(null);
+    private volatile int lastCommit;
 
     JobConnection(SyncBackend backend, Supplier<Optional<Instant>> storeClock) {
         super(backend);
@@ -43,6 +44,11 @@ final class JobConnection extends DelegatingBackend {
         healed = new CompletableFuture<>();
     }
 
+    /** Lets one more commit pass, and then cuts the connection. */
+    void cutAfterNextCommit() {
+        lastCommit = commitsSent.get() + 1;
+    }
+
     void heal() {
         healed.complete(null);
     }
@@ -50,8 +56,11 @@ final class JobConnection extends DelegatingBackend {
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
         calls.incrementAndGet();
-        commitsSent.incrementAndGet();
-        return healed.thenCompose(open -> super.commit(commit))
+        CompletableFuture<Void> gate = healed;
+        if (commitsSent.incrementAndGet() == lastCommit) {
+            cut();
+        }
+        return gate.thenCompose(open -> super.commit(commit))
                 .whenComplete((result, failure) -> commitsEnded.incrementAndGet());
     }
 
