@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,12 +106,28 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         });
     }
 
+    /** The ending is decided while the shard is held, because a waiting hand-over invalidates the shard at once. */
     private void work() {
+        AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
+        try {
+            job.holdShard(this, () -> ending.set(callTask()));
+        } finally {
+            context.mailbox().post(() -> {
+                record(ending.get());
+                returned.complete(null);
+            });
+        }
+    }
+
+    /** Returns the ending, or nothing if the task has not started. */
+    private @Nullable Ending callTask() {
         boolean started = enter();
         Throwable failure = null;
         CURRENT.set(this);
         try {
-            started = started && job.run(this);
+            if (started) {
+                job.task().run(this);
+            }
         } catch (Throwable e) {
             failure = e;
         } finally {
@@ -124,11 +141,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
                     .log("The task of {} for {} has thrown an exception", slot, due());
             report(failure);
         }
-        Ending result = started ? ending : null;
-        context.mailbox().post(() -> {
-            record(result);
-            returned.complete(null);
-        });
+        return started ? ending : null;
     }
 
     private void report(Throwable failure) {

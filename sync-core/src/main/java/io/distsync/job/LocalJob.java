@@ -65,13 +65,17 @@ final class LocalJob {
         return slots.getOrDefault(slot, Optional.empty());
     }
 
-    /** Runs the task, unless its shard has begun to stop. A hand-over waits for the task. */
-    boolean run(JobRun run) throws Exception {
+    JobTask task() {
+        return task;
+    }
+
+    /** Runs the action, unless the shard of the run has begun to stop. A hand-over waits for the action. */
+    void holdShard(JobRun run, Runnable action) {
         if (group == null) {
-            task.run(run);
-            return true;
+            action.run();
+        } else {
+            group.runIfActive(run.shard().orElseThrow(), shard -> action.run());
         }
-        return group.runIfActive(run.shard().orElseThrow(), shard -> task.run(run));
     }
 
     long knownSinceNanos() {
