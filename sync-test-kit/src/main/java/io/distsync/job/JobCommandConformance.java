@@ -190,12 +190,11 @@ public abstract class JobCommandConformance extends JobFailureConformance {
                 .extracting(JobStatus.Running::due, JobStatus.Running::node, JobStatus.Running::token)
                 .containsExactly(tuple(at(100), worker.name(), token));
 
-        now = at(120);
         blocker.open();
         settle(worker);
 
         JobRecord last =
-                new JobRecord(JOB, null, at(100), false, 1, worker.name(), at(100), at(120), SUCCEEDED, true, "");
+                new JobRecord(JOB, null, at(100), false, 1, worker.name(), at(100), at(100), SUCCEEDED, true, "");
         assertThat(operator.jobs.history(JOB)).containsExactly(last);
         assertThat(operator.status())
                 .extracting(JobStatus::schedule, JobStatus::state, JobStatus::nextDue, JobStatus::last)

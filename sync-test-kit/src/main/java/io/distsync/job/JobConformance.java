@@ -162,11 +162,7 @@ public abstract class JobConformance extends JobCommandConformance {
                 .allMatch(status -> at(86_400).equals(status.nextDue()));
         int calls = node.connection.calls.get();
 
-        Duration step = Duration.ofMillis(500);
-        while (now.isBefore(at(3_600))) {
-            now = now.plus(step);
-            timers.advance(step);
-        }
+        passTimeUntil(3_600);
 
         assertThat(node.jobs.status()).hasSize(1_000);
         assertThat(node.connection.calls).hasValue(calls);

@@ -2,6 +2,7 @@ package io.distsync.job;
 
 import static io.distsync.job.JobOutcome.INTERRUPTED;
 import static io.distsync.job.JobOutcome.LOST;
+import static io.distsync.job.JobOutcome.MISSED;
 import static io.distsync.job.JobOutcome.SKIPPED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static io.distsync.job.JobOutcome.TIMED_OUT;
@@ -224,11 +225,12 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
         timers.advance(LEASE);
 
         awaitWithTimers(() -> other.outcomes().contains(TIMED_OUT));
+        now = at(1_000);
         other.schedule(JOB, EVERY_100, options, NO_WORK);
-        assertRan(100, 100);
+        assertRan(100, 100, 1_000);
         blocker.open();
         settle(stuck, other);
-        assertThat(other.outcomes()).containsExactly(TIMED_OUT, SUCCEEDED);
+        assertThat(other.outcomes()).containsExactly(TIMED_OUT, SUCCEEDED, MISSED, SUCCEEDED);
     }
 
     @Test

@@ -75,10 +75,10 @@ public abstract class JobScheduleConformance extends JobTestBase {
     void timerStartsTheRun() {
         start(EVERY_100, OPTIONS);
 
-        now = at(100);
-        timers.advance(Duration.ofSeconds(70));
+        passTimeUntil(100);
 
-        soon().untilAsserted(() -> assertRan(100));
+        awaitWithTimers(() -> !runs.isEmpty());
+        assertRan(100);
     }
 
     @Test
@@ -102,7 +102,7 @@ public abstract class JobScheduleConformance extends JobTestBase {
     void fixedDelay() {
         JobSchedule delay = JobSchedule.fixedDelay(Duration.ofSeconds(100));
         JobOptions options = OPTIONS.withCatchUp(0);
-        Node first = new Node().schedule(JOB, delay, options, run -> now = at(75));
+        Node first = new Node().schedule(JOB, delay, options, run -> passTimeUntil(75));
         first.jobs.close();
 
         Node[] others = {start(delay, options), start(delay, options)};

@@ -57,6 +57,8 @@ public abstract class JobTestBase extends RecipeConformance {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final List<JobConnection> connections = new ArrayList<>();
     private final List<Blocker> blockers = new ArrayList<>();
+    private Instant driftSince = ORIGIN;
+    private int driftMillis;
 
     /** Creates the store for one test. It may contain topics of other tests. */
     protected abstract ServiceFixture createStore() throws Exception;
@@ -125,12 +127,28 @@ public abstract class JobTestBase extends RecipeConformance {
         return eventually().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
     }
 
-    /** Waits while the timers run no faster than real time, so that a back-off ends but no lease does. */
+    /**
+     * Waits while the timers creep forward, so that a short back-off ends. They gain less than a second on the wall
+     * clocks, because a node would take more for a jump of its clock.
+     */
     void awaitWithTimers(Callable<Boolean> condition) {
+        if (!now.equals(driftSince)) {
+            driftSince = now;
+            driftMillis = 0;
+        }
         soon().until(() -> {
-            timers.advance(Duration.ofMillis(1));
+            timers.advance(Duration.ofMillis(driftMillis++ < 900 ? 1 : 0));
             return condition.call();
         });
+    }
+
+    /** Moves the wall clocks and the timers together. */
+    void passTimeUntil(long second) {
+        Duration step = Duration.ofMillis(500);
+        for (Instant next = now.plus(step); !next.isAfter(at(second)); next = next.plus(step)) {
+            now = next;
+            timers.advance(step);
+        }
     }
 
     /** Sets all wall clocks, and waits until the given nodes have done all that is due. */
