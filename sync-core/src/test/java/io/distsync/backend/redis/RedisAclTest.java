@@ -69,6 +69,20 @@ class RedisAclTest extends DurableRedisTestCase {
         assertThat(server.call("DBSIZE")).isEqualTo(0L);
     }
 
+    /** Some managed servers permit TIME only in scripts. An ACL rule cannot express that, so this test counts commands. */
+    @Test
+    void clockIsReadInAScript() {
+        backend.close();
+        backend = builder().withoutSweeps().build();
+        awaitReconnect();
+        server.call("CONFIG", "RESETSTAT");
+
+        assertThat(answer(backend.readClock())).isPresent();
+
+        assertThat(String.valueOf(server.call("INFO", "commandstats")))
+                .contains("cmdstat_eval:calls=1,", "cmdstat_time:calls=1,");
+    }
+
     @Test
     void fsyncSettingIsUnknownWithoutConfigPermission() {
         Map<String, String> details = as(

@@ -25,6 +25,7 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,16 @@ class AbstractSyncBackendTest {
         assertEveryOperationFailsWith(ServiceClosedException.class);
         assertThatThrownBy(this::follow).isInstanceOf(ServiceClosedException.class);
         assertThat(calls).containsExactly("close");
+    }
+
+    @Test
+    void backendWithoutAClockReportsNoneUntilItIsClosed() {
+        assertThat(backend.readClock()).isCompletedWithValue(Optional.empty());
+
+        backend.close();
+
+        assertThatThrownBy(backend.readClock().toCompletableFuture()::join)
+                .hasCauseInstanceOf(ServiceClosedException.class);
     }
 
     @Test

@@ -1,14 +1,21 @@
 package io.distsync.backend.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.raft.RaftStatus;
+import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,14 +75,10 @@ class RaftUpgradeTest {
 
             cluster.restart("a", NEW);
             awaitWritesLedBy(old, workload);
-            assertThat(cluster.on("a").readClock())
-                    .as("clock of one upgraded voter")
-                    .isNull();
+            awaitClock("a", Objects::isNull);
             cluster.restart("b", NEW);
             awaitWritesLedBy(NEW, workload);
-            assertThat(cluster.on("a").readClock())
-                    .as("clock of two upgraded voters")
-                    .isNotNull();
+            awaitClock("a", Objects::nonNull);
             WrittenSample during = WrittenSample.write(cluster.on("b"), "during");
             during.assertWholeOn(cluster.on("c"));
             cluster.restart("c", NEW);
@@ -148,6 +151,13 @@ class RaftUpgradeTest {
                 return;
             }
         }
+    }
+
+    /** The store reports a clock once a majority runs this build. An election can fail a single read. */
+    private void awaitClock(String member, Predicate<@Nullable Instant> expected) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(NotAppliedException.class)
+                .until(() -> expected.test(cluster.on(member).readClock()));
     }
 
     private void assertWholeEverywhere(WrittenSample... samples) {
