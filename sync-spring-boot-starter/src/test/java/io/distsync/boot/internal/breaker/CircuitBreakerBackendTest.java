@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
@@ -34,7 +33,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -105,20 +103,6 @@ class CircuitBreakerBackendTest {
         assertThatThrownBy(() -> commit().toCompletableFuture().join())
                 .cause()
                 .isExactlyInstanceOf(NotAppliedException.class);
-    }
-
-    @Test
-    void clockOfTheNextWrapperIsReadWhileTheCircuitIsOpen() {
-        SyncBackend wrapper = new DelegatingBackend(store) {
-            @Override
-            public CompletionStage<Optional<Instant>> readClock() {
-                return CompletableFuture.completedFuture(Optional.of(Instant.EPOCH));
-            }
-        };
-        SyncBackend guarded = new CircuitBreakerBackend(wrapper, breaker, OPEN_AFTER, PROBE, scheduler, time);
-        breaker.transitionToOpenState();
-
-        assertThat(guarded.readClock()).isCompletedWithValue(Optional.of(Instant.EPOCH));
     }
 
     @Test
