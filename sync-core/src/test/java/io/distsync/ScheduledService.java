@@ -11,6 +11,7 @@ import io.distsync.internal.context.SharedFormats;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
+import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -26,7 +27,7 @@ public final class ScheduledService {
             Duration.ZERO,
             1_000,
             1_024,
-            TopicOptions.defaults().retention(),
+            new TopicOptions.Retention(Limits.MAX_MUTATIONS, 0),
             false,
             false);
 

@@ -50,6 +50,7 @@ final class JobFaults {
     private final Set<Fault> uncounted = new HashSet<>();
     private Consumer<SimulatedNode> handOver = node -> {};
     private @Nullable Strike armed;
+    private long armedMillis;
 
     JobFaults(JobSimulation world) {
         this.world = world;
@@ -67,7 +68,8 @@ final class JobFaults {
         Collections.shuffle(plan, world.random);
         while (!plan.isEmpty()) {
             world.run(world.between(0, 6_000));
-            armed = plan.remove(plan.size() - 1);
+            Strike next = plan.remove(plan.size() - 1);
+            arm(next.fault(), next.phase(), world.between(500, 7_000));
             world.runUntil(() -> armed == null, 120_000);
         }
         assertThat(faults)
@@ -75,12 +77,18 @@ final class JobFaults {
                 .allMatch(fault -> hits.getOrDefault(fault, 0) >= count / faults.size() / 2);
     }
 
+    /** Lets a fault of this duration strike the next attempt that reaches the phase. */
+    void arm(Fault fault, Phase phase, long millis) {
+        armed = new Strike(fault, phase);
+        armedMillis = millis;
+    }
+
     void reach(Phase phase, SimulatedNode node) {
         Strike strike = armed;
         if (strike != null && strike.phase() == phase) {
             armed = null;
             uncounted.add(strike.fault());
-            strike(strike.fault(), node, world.between(500, 7_000));
+            strike(strike.fault(), node, armedMillis);
         }
     }
 

@@ -112,20 +112,24 @@ final class SimulatedLink extends DelegatingBackend {
                     world.after(world.between(1_000, 8_000), request::get);
                 }
             } else {
-                world.after(
-                        latency(),
-                        () -> request.get().whenComplete((result, failure) -> {
-                            if (strikes(Fault.LOST_REPLIES) || strikes(Fault.STORE_RESTART)) {
-                                timeOut(reply);
-                            } else if (failure != null) {
-                                fail(reply, latency(), failure);
-                            } else {
-                                node.process.after(latency(), () -> reply.complete(result));
-                            }
-                        }));
+                world.after(latency(), () -> serve(request, reply));
             }
         });
         return reply;
+    }
+
+    /** A fault can also begin during the request. */
+    private <T> void serve(Supplier<CompletionStage<T>> request, CompletableFuture<T> reply) {
+        boolean lost = strikes(Fault.LOST_REPLIES);
+        var unused = request.get().whenComplete((result, failure) -> {
+            if (lost || strikes(Fault.LOST_REPLIES) || strikes(Fault.STORE_RESTART)) {
+                timeOut(reply);
+            } else if (failure != null) {
+                fail(reply, latency(), failure);
+            } else {
+                node.process.after(latency(), () -> reply.complete(result));
+            }
+        });
     }
 
     private void timeOut(CompletableFuture<?> reply) {
