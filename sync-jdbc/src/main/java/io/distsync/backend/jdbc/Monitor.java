@@ -146,8 +146,10 @@ final class Monitor {
             }
             if (listening) {
                 receiveFor(tick, dialect, current);
+            } else if (feeds.isEmpty()) {
+                awaitFirstFeed(tick);
             } else {
-                pause(feeds.isEmpty() ? tick : min(tick, max(POLL_INTERVAL, duration.multipliedBy(POLL_PAUSE_FACTOR))));
+                pause(min(tick, max(POLL_INTERVAL, duration.multipliedBy(POLL_PAUSE_FACTOR))));
             }
         }
     }
@@ -176,6 +178,14 @@ final class Monitor {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0 && !isClosed(); left = end - System.nanoTime()) {
             dialect.receive(current, Duration.ofNanos(left)).forEach(announcer::onReceived);
+        }
+    }
+
+    /** Pauses for at most the given time. A subscription that starts meanwhile must not wait that long for its first poll. */
+    private void awaitFirstFeed(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        for (long left = time.toNanos(); left > 0 && feeds.isEmpty() && !isClosed(); left = end - System.nanoTime()) {
+            pause(min(POLL_INTERVAL, Duration.ofNanos(left)));
         }
     }
 

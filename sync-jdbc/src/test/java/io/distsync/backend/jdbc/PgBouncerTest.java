@@ -120,6 +120,8 @@ class PgBouncerTest {
                 JdbcSyncBackend reading = open(bouncer);
                 SyncService writer = SyncService.using(writing);
                 SyncService reader = SyncService.using(reading)) {
+            // The first subscription must also be polled if it starts while the node is idle.
+            await().atMost(PATIENCE).until(() -> !reading.info().details().isEmpty());
             DistributedSync<Integer> view = reader.sync(COUNT);
             await().atMost(PATIENCE)
                     .until(() -> view.status().isCurrent()
