@@ -74,7 +74,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         this.claim = claim;
         this.run = Objects.requireNonNull(claim.state().run());
         this.writer = new SlotWriter(context, job.rule(), slot);
-        this.lease = context.entries()
+        this.lease = context.entries(context.map())
                 .entry(slot.key(Slot.LEASE), options().lease(), reason -> stop(JobOutcome.LOST, "the lease is lost"));
     }
 

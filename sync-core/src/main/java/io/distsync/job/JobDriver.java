@@ -46,6 +46,9 @@ final class JobDriver implements JobView.Observer {
     /** The interval at which jobs with shards look at their group, which involves no I/O. */
     private static final Duration SHARD_CHECK_INTERVAL = Duration.ofMillis(250);
 
+    /** The limit for steps other than attempts. The commits of a node wait in one queue, where a thousand would time out. */
+    private static final int MAX_SHORT_STEPS = 16;
+
     private final Context context;
     private final int concurrency;
     private final JobView view;
@@ -61,6 +64,7 @@ final class JobDriver implements JobView.Observer {
     private boolean started;
     private boolean checkingShards;
     private long stepCount;
+    private int stepsInProgress;
 
     /** A step in progress, or the back-off after it. */
     private static final class Step {
@@ -275,18 +279,22 @@ final class JobDriver implements JobView.Observer {
             clockCheck.start();
             return;
         }
-        while (!unregistered.isEmpty()) {
+        while (!unregistered.isEmpty() && hasRoom()) {
             LocalJob job =
                     Objects.requireNonNull(jobs.get(unregistered.iterator().next()));
             step(job, () -> register(job, now));
         }
-        while (agenda.firstTime() <= now && attempts.size() < concurrency) {
+        while (agenda.firstTime() <= now && attempts.size() < concurrency && hasRoom()) {
             LocalJob job = Objects.requireNonNull(jobs.get(agenda.first()));
             step(job, () -> act(job, now));
         }
         long sleep =
                 agenda.firstTime() <= now ? MAX_SLEEP_MILLIS : Math.min(MAX_SLEEP_MILLIS, agenda.firstTime() - now);
         timer = context.timers().schedule(Duration.ofMillis(sleep), this::advance);
+    }
+
+    private boolean hasRoom() {
+        return stepsInProgress - attempts.size() < MAX_SHORT_STEPS;
     }
 
     private CompletableFuture<?> register(LocalJob job, long now) {
@@ -328,6 +336,7 @@ final class JobDriver implements JobView.Observer {
     private void step(LocalJob job, Supplier<CompletableFuture<?>> action) {
         Step step = new Step();
         stepCount++;
+        stepsInProgress++;
         steps.put(job.name(), step);
         updateAgenda(job.name());
         var unused = CompletableFuture.completedFuture(action)
@@ -336,6 +345,7 @@ final class JobDriver implements JobView.Observer {
     }
 
     private void endStep(String name, Step step, @Nullable Throwable failure) {
+        stepsInProgress--;
         attempts.remove(name);
         if (step.sawChange && failure == null) {
             release(name);

@@ -13,6 +13,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
 import io.distsync.job.StoredJobEntry.State;
@@ -33,7 +34,8 @@ final class SlotWriter {
      * The fence. A transaction finishes an attempt without locking the topic, which all jobs share. It raises the fence of the slot
      * to the token plus one revision. Every other ending of that attempt requires the fence to be at most the token, and raises it
      * to the token plus two. Only one of the two can succeed, and a conflict reveals that the transaction has committed. The claim
-     * and the end of an attempt use four revisions, so the next token lies above both values.
+     * and the end of an attempt use four revisions, so the next token lies above both values. A frozen node can
+     * keep the fence locked, so a commit that checks it stays out of the queue that all jobs share.
      *
      * Threads. The driver's mailbox calls all methods and completes all futures.
      */
@@ -50,8 +52,8 @@ final class SlotWriter {
             JobClock clock,
             JobMetrics metrics) {
 
-        LeasedEntry.Context<StoredJobEntry> entries() {
-            return new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
+        LeasedEntry.Context<StoredJobEntry> entries(SyncMap<StoredJobEntry> target) {
+            return new LeasedEntry.Context<>(target, runtime.keeper(), mailbox::post);
         }
     }
 
@@ -81,13 +83,11 @@ final class SlotWriter {
     private final Context context;
     private final JobRule rule;
     private final Slot slot;
-    private final EntryCommitter<StoredJobEntry> committer;
 
     SlotWriter(Context context, JobRule rule, Slot slot) {
         this.context = context;
         this.rule = rule;
         this.slot = slot;
-        this.committer = new EntryCommitter<>(context.entries());
     }
 
     /** Returns the value to which a transaction raises the fence when it finishes the attempt with this token. */
@@ -108,6 +108,7 @@ final class SlotWriter {
     CompletableFuture<Optional<Version>> start(
             StoredJob stored, Transition transition, List<LeasedEntry.Write<StoredJobEntry>> lease) {
         return commit(
+                        context.map(),
                         lease,
                         commit -> write(
                                 commit.expect(Slot.DEFINITION + slot.job(), stored.definitionVersion())
@@ -147,7 +148,8 @@ final class SlotWriter {
             Facts facts, Version token, Ending ending, boolean revoke, Consumer<CommitBuilder<StoredJobEntry>> lease) {
         Transition transition = rule.end(facts, ending.outcome(), ending.detail(), ending.stamp());
         String key = slot.key(Slot.STATE);
-        return commit(List.of(), commit -> {
+        SyncMap<StoredJobEntry> map = revoke ? RecipeMap.of(context.map()).withOwnQueue() : context.map();
+        return commit(map, List.of(), commit -> {
                     write(commit.expect(key, token), transition);
                     lease.accept(commit);
                     if (revoke) {
@@ -173,6 +175,7 @@ final class SlotWriter {
     CompletableFuture<Boolean> restore(Version token, State before) {
         String key = slot.key(Slot.STATE);
         return commit(
+                        context.map(),
                         List.of(),
                         commit -> commit.expect(key, token)
                                 .put(key, StoredJobEntry.of(before))
@@ -188,9 +191,12 @@ final class SlotWriter {
     }
 
     private CompletableFuture<CommitOutcome<StoredJobEntry>> commit(
-            List<LeasedEntry.Write<StoredJobEntry>> writes, Consumer<CommitBuilder<StoredJobEntry>> prepare) {
+            SyncMap<StoredJobEntry> map,
+            List<LeasedEntry.Write<StoredJobEntry>> writes,
+            Consumer<CommitBuilder<StoredJobEntry>> prepare) {
         CompletableFuture<CommitOutcome<StoredJobEntry>> reply = new CompletableFuture<>();
-        committer.commit(prepare, writes, reply::complete, reply::completeExceptionally);
+        new EntryCommitter<>(context.entries(map))
+                .commit(prepare, writes, reply::complete, reply::completeExceptionally);
         return reply;
     }
 

@@ -306,19 +306,52 @@ class JobScenariosTest {
     }
 
     @Test
-    void thousandIdleJobsCauseNoTrafficAndShareOneTimer() {
+    void manyJobsRegisterWithoutTimeoutsAndThenCauseNoTraffic() {
         SimulatedNode node = world.start(
                 "a",
-                started -> IntStream.range(0, 1_000)
+                started -> IntStream.range(0, 1_500)
                         .forEach(index -> started.jobs.schedule("job" + index, every(86_400), started.working(10))));
         world.run(60_000);
         int calls = node.link.calls();
 
         world.run(3_600_000);
 
-        assertThat(calls).isGreaterThan(1_000);
+        assertThat(world.warnings).isEmpty();
+        assertThat(calls).isGreaterThan(1_500);
         assertThat(node.link.calls()).isEqualTo(calls);
         assertThat(world.time.pendingTasks()).isLessThan(5);
+    }
+
+    @Test
+    void runCostsTwoCommitsAndAtMostOneConflictOnEachOtherNode() {
+        world.startThree(node -> IntStream.range(0, 100)
+                .forEach(index -> node.jobs.schedule("job" + index, every(30), node.working(10))));
+        world.run(29_000);
+        int before = calls();
+
+        world.run(5_000);
+
+        assertThat(calls() - before).isBetween(200, 400);
+        assertThat(IntStream.range(0, 100))
+                .allMatch(index -> world.ledger.of("job" + index).succeeded().equals(atSeconds(30)));
+    }
+
+    private int calls() {
+        return world.nodes.stream().mapToInt(node -> node.link.calls()).sum();
+    }
+
+    @Test
+    void frozenTransactionDelaysNoOtherJob() {
+        world.startThree(node -> {
+            node.jobs.schedule("frozen", every(10), PERSISTENT, node.inserting());
+            running(EACH_SECOND, PERSISTENT, 10).accept(node);
+        });
+        world.faults.arm(Fault.PAUSE, Phase.FINISHED, 120_000);
+
+        world.run(150_500);
+
+        assertThat(world.ledger.of("frozen").rows).hasSizeGreaterThan(13).doesNotHaveDuplicates();
+        assertThat(job.calls).hasSize(150).allMatch(call -> call.startMillis() - call.due() < 100);
     }
 
     @Test

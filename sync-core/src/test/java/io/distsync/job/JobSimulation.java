@@ -31,6 +31,7 @@ final class JobSimulation implements AutoCloseable {
             LocalSyncBackend.builder().time(time).scheduler(time).build();
     final List<SimulatedNode> nodes = new ArrayList<>();
     final Set<String> lockedFences = new HashSet<>();
+    final List<String> warnings = new ArrayList<>();
     final JobFaults faults = new JobFaults(this);
     final JobLedger ledger = new JobLedger(time);
     final Random random;
@@ -39,11 +40,13 @@ final class JobSimulation implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.distsync");
     private final Level formerLevel = logger.getLevel();
 
-    /** A mailbox only logs its exceptions, and the other events are expected here. */
+    /** A mailbox only logs its exceptions, and the errors of tasks and clocks are expected here. */
     private final AppenderBase<ILoggingEvent> internalFailures = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            if (!event.getLoggerName().startsWith(SyncJobs.class.getPackageName())) {
+            if (event.getLevel().equals(Level.WARN)) {
+                warnings.add(event.getMessage());
+            } else if (!event.getLoggerName().startsWith(SyncJobs.class.getPackageName())) {
                 ledger.violation(event.getFormattedMessage() + ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
         }
@@ -55,7 +58,7 @@ final class JobSimulation implements AutoCloseable {
         internalFailures.start();
         logger.addAppender(internalFailures);
         logger.setAdditive(false);
-        logger.setLevel(Level.ERROR);
+        logger.setLevel(Level.WARN);
     }
 
     SimulatedNode start(String name, Consumer<SimulatedNode> application) {

@@ -67,6 +67,14 @@ public interface RecipeMap<V> extends SyncMap<V> {
      */
     RecipeMap<V> through(SyncBackend transaction, TimeSource clock);
 
+    /**
+     * Returns a map of the same topic whose commits have a queue of their own. A commit that waits for a locked fence then delays
+     * no commit of this map. The copy reports no metrics.
+     */
+    default RecipeMap<V> withOwnQueue() {
+        return through(context().backend(), time());
+    }
+
     /** Shows one commit of a committed transaction in the local view, and reports it to the metrics. */
     void acknowledge(List<@Nullable Change> outcomes, Duration elapsed);
 
