@@ -171,9 +171,9 @@ record ProjectionRecord(
 
     ProjectionRecord requestRebuild(int nodeVersion, long active, boolean acceptsLoss) {
         long known = Math.max(active, report.active().generation());
-        return nodeVersion > serving()
-                ? withNewUpgrade(nodeVersion, known, acceptsLoss)
-                : with(commands.rebuildAfter(known, acceptsLoss));
+        return mayOwn(nodeVersion)
+                ? with(commands.rebuildAfter(known, acceptsLoss))
+                : withNewUpgrade(nodeVersion, known, acceptsLoss);
     }
 
     ProjectionRecord cancelRebuild() {
@@ -244,7 +244,10 @@ record ProjectionRecord(
         if (upgrade != null && upgrade.suits(nodeVersion, commands, active)) {
             return withUpgrade(Upgrade::claimed);
         }
-        boolean restarted = upgrade != null && upgrade.requested() != commands.generation();
+        boolean restarted = upgrade != null
+                && !upgrade.cancelled()
+                && upgrade.version() == nodeVersion
+                && upgrade.requested() != commands.generation();
         return withNewUpgrade(nodeVersion, active, restarted && !commands.cancelled() && commands.acceptsLoss())
                 .withUpgrade(Upgrade::claimed);
     }

@@ -53,6 +53,7 @@ final class Upgrader<E> implements Runnable {
         while (tenure.isValid()) {
             try {
                 control.takeCommandsChanged();
+                control.show(null);
                 build();
                 while (tenure.isValid() && !control.hasChangedCommands()) {
                     control.awaitWakeUp(Projector.POLL_INTERVAL);
@@ -96,14 +97,20 @@ final class Upgrader<E> implements Runnable {
         }
         ProjectionRecord claimed = control.update(stored -> stored.claimReadyUpgrade(version, active));
         if (claimed.isReady(version) && catchUp(claimed)) {
-            model.promote(
-                    tenure.token(), Objects.requireNonNull(report).active().generation());
+            promote(Objects.requireNonNull(report).active());
         } else if (!control.hasChangedCommands()) {
             // The older nodes keep the active generation current until the upgrade can continue.
             control.update(stored -> stored.isReady(version) ? stored.withUpgrade(Upgrade::asBuilding) : stored);
             control.awaitWakeUp(Projector.POLL_INTERVAL);
         }
         return false;
+    }
+
+    /** The report receives the parked events first, because a higher version may replace the upgrade at any time. */
+    private void promote(Progress built) throws SQLException {
+        control.updateAsOwner(
+                tenure.token().version(), stored -> stored.with(stored.report().with(built)));
+        model.promote(tenure.token(), built.generation());
     }
 
     /** Returns false if the commands change or the term ends. A ready upgrade also gives up instead of waiting. */
@@ -171,7 +178,10 @@ final class Upgrader<E> implements Runnable {
             tenure.logRetry("its upgrade cannot continue", failure);
         }
         try {
-            if (report != null) {
+            if (report == null) {
+                control.show(
+                        control.current().report().withOutage(failure.getClass().getName()));
+            } else {
                 store(report.withOutage(failure.getClass().getName()));
             }
         } catch (RuntimeException e) {

@@ -250,6 +250,20 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
     }
 
     @Test
+    @DisplayName("V12: the status shows that a higher version cannot reach its database")
+    void missingTable() {
+        Node node = new Node();
+        model(node, Kind.SQL, Accounts.Event::amount);
+        database.execute("DROP TABLE sync_read_model");
+        Running running = start(node, Kind.SQL, 2);
+
+        running.when(State.RETRYING);
+        database.execute(SqlReadModel.SCHEMA);
+
+        assertThat(running.sumAt(node.book("a", 1))).isEqualTo(10);
+    }
+
+    @Test
     @DisplayName("V12: each node builds a read model in memory with its own version")
     void inMemory() {
         Node node = new Node();
