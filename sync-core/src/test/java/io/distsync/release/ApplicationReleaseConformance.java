@@ -287,6 +287,52 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         awaitProjected(operator, store);
     }
 
+    @Test
+    void higherVersionReplacesGenerationOfPublishedOwnerWhichRebuildsItAfterRollback() {
+        String store = "versioned";
+        published.appendEvents(store, "a", 0, 2);
+        published.appendOnce(store, "a", "poison", EventCommands.POISON);
+        published.startProjection(store, LEASE);
+        awaitSum(store, 2);
+        String oldOwner = eventually().until(() -> published.projectionOwner(store), name -> name != null);
+
+        // The upgrade stops at the event that the old owner has parked. That owner continues, and keeps the upgrade in
+        // its record.
+        current.startSecondVersion(store, LEASE);
+        eventually().until(() -> current.progress(store).state(), "FAILED"::equals);
+        Version meanwhile = published.appendOnce(store, "a", "meanwhile", 1);
+        eventually().until(() -> current.progress(store).checkpoint(), meanwhile::equals);
+        assertThat(current.projected(store)).isEqualTo(Map.of("a", 3L));
+        assertThat(published.progress(store).generation()).isEqualTo(1);
+
+        current.skipInProjection(store);
+        awaitSum(store, 30);
+        Version afterSwitch = published.appendOnce(store, "a", "after-switch", 1);
+        eventually().until(() -> published.progress(store).checkpoint(), afterSwitch::equals);
+        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
+        assertThat(published.projectedHere(store)).doesNotContain(afterSwitch);
+
+        long upgraded = published.progress(store).generation();
+        published.rebuildProjection(store);
+        eventually().until(() -> published.progress(store).generation() > upgraded);
+        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
+
+        current.closeProjection(store);
+        published.appendOnce(store, "a", "after-rollback", 1);
+        eventually().until(() -> published.progress(store).state(), "FAILED"::equals);
+        assertThat(published.projectionOwner(store)).isEqualTo(oldOwner);
+        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
+        published.rebuildProjection(store);
+        awaitSum(store, 5);
+
+        current.startSecondVersion(store, LEASE);
+        awaitSum(store, 50);
+    }
+
+    private void awaitSum(String store, long sum) {
+        eventually().untilAsserted(() -> assertThat(published.projected(store)).isEqualTo(Map.of("a", sum)));
+    }
+
     private static void awaitProjected(Node node, String store) {
         Map<String, Long> sums =
                 node.allEvents(store).stream().collect(groupingBy(Event::stream, summingLong(Event::amount)));

@@ -65,7 +65,13 @@ interface EventCommands {
 
     void startProjection(String store, Duration lease);
 
+    /** Starts version 2 of the projection, which adds each amount ten times and stops at {@link #POISON}. Only the current build has versions. */
+    void startSecondVersion(String store, Duration lease);
+
     void closeProjection(String store);
+
+    /** Skips the failed event. */
+    void skipInProjection(String store);
 
     void stopProjection(String store);
 

@@ -16,6 +16,7 @@ import io.distsync.event.FailurePolicy;
 import io.distsync.event.MapReadModel;
 import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
+import io.distsync.event.ProjectionOptions;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.WrongVersionException;
@@ -261,6 +262,26 @@ final class EventNode implements EventCommands {
                         .owner(owner)
                         .defaults(CandidateOptions.defaults().withLease(lease))
                         .build());
+    }
+
+    @Override
+    public void startSecondVersion(String store, Duration lease) {
+        Store opened = open(store);
+        MapReadModel<Document, Long> tenfold = MapReadModel.of(
+                service,
+                store,
+                Long.class,
+                event -> Set.of(event.stream()),
+                (stream, sum, event) ->
+                        opened.apply(stream, sum, event) + 9 * event.data().number());
+        opened.projection = opened.events.projection(
+                "sums", tenfold, ProjectionOptions.defaults().withVersion(2).withRetryTime(Duration.ZERO));
+        startProjection(store, lease);
+    }
+
+    @Override
+    public void skipInProjection(String store) {
+        open(store).projection().skip();
     }
 
     @Override

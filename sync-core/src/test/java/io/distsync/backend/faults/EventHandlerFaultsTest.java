@@ -1,0 +1,76 @@
+package io.distsync.backend.faults;
+
+import static io.distsync.event.Accounts.fill;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.event.Accounts;
+import io.distsync.event.Accounts.Event;
+import io.distsync.event.EventStore;
+import io.distsync.event.HandlerCheckpoints;
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Kills the processes that own an event handler. */
+@ServerTest
+@FullBuildTest
+@Timeout(240)
+class EventHandlerFaultsTest {
+
+    private static final Duration BOUND = Duration.ofSeconds(90);
+
+    @Test
+    @DisplayName("V9: after kill -9, no event is missed, and only the events since the checkpoint repeat")
+    void killedOwners() {
+        try (Store servers = Servers.Mode.REDIS.start(Durability.NONE);
+                Processes processes = new Processes();
+                SyncBackend backend = Store.open(servers.arguments());
+                SyncService service =
+                        SyncService.builder(backend).timeout(BOUND).build();
+                EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES)) {
+            fill(store, "a", 1_000);
+            long reached = 0;
+            for (long hangsAt : List.of(333L, 777L, 1_000L)) {
+                long checkpoint = storedCheckpoint(service, store);
+                long pid = processes.launch(
+                        HandlerProcess.class,
+                        Stream.concat(Stream.of(String.valueOf(hangsAt)), servers.arguments().stream())
+                                .toList());
+                processes.await(pid, String.valueOf(hangsAt), BOUND);
+                processes.kill(pid);
+
+                assertThat(checkpoint).isBetween(reached - 100, Math.max(0, reached - 1));
+                assertThat(processes.reports().stream()
+                                .filter(report -> report.pid() == pid)
+                                .map(report -> Long.valueOf(report.subject())))
+                        .containsExactlyElementsOf(LongStream.rangeClosed(checkpoint + 1, hangsAt)
+                                .boxed()
+                                .toList());
+                reached = hangsAt;
+            }
+            assertThat(processes.reports().stream()
+                            .map(Processes.Report::detail)
+                            .distinct()
+                            .toList())
+                    .as("tokens")
+                    .hasSizeGreaterThanOrEqualTo(3)
+                    .isSorted();
+        }
+    }
+
+    /** Returns the number of the event at the stored checkpoint. */
+    private static long storedCheckpoint(SyncService service, EventStore<Event> store) {
+        return store.version("a")
+                - store.readAll(HandlerCheckpoints.stored(service, store.name(), "mail"), 1_000)
+                        .size();
+    }
+}

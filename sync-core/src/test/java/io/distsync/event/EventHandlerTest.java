@@ -1,0 +1,181 @@
+package io.distsync.event;
+
+import static io.distsync.event.Accounts.booked;
+import static io.distsync.event.EventHandlerOptions.fromBeginning;
+import static io.distsync.event.EventHandlerOptions.fromNow;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.election.SyncElections;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.event.Accounts.Event;
+import io.distsync.event.ProjectionStatus.State;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests event handlers with a clock that jumps, and with a store that the test makes unavailable. */
+@Timeout(60)
+class EventHandlerTest {
+
+    private static final Duration BOUND = Duration.ofSeconds(30);
+
+    private final AtomicLong jumpedMillis = new AtomicLong();
+    private final List<Long> handled = new CopyOnWriteArrayList<>();
+    private final LocalSyncBackend backend = LocalSyncBackend.create();
+    private final SyncService service = SyncService.builder(withOutages())
+            .timeout(Duration.ofSeconds(1))
+            .time(new JumpingClock())
+            .build();
+
+    /** The elections have their own service, so a term outlasts the outages and the jumps. */
+    private final SyncService electing = SyncService.using(backend);
+
+    private final SyncElections elections = SyncElections.using(electing);
+    private final EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES);
+    private volatile boolean unavailable;
+
+    private final class JumpingClock implements TimeSource {
+
+        @Override
+        public long nanos() {
+            return TimeSource.system().nanos() + jumpedMillis.get() * 1_000_000;
+        }
+
+        @Override
+        public long epochMillis() {
+            return TimeSource.system().epochMillis() + jumpedMillis.get();
+        }
+    }
+
+    private SyncBackend withOutages() {
+        return (SyncBackend) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SyncBackend.class},
+                (proxy, method, arguments) ->
+                        unavailable && method.getReturnType().isAssignableFrom(CompletableFuture.class)
+                                ? CompletableFuture.failedFuture(
+                                        new BackendUnavailableException("the test has stopped the store"))
+                                : method.invoke(backend, arguments));
+    }
+
+    @AfterEach
+    void close() {
+        unavailable = false;
+        store.close();
+        elections.close();
+        service.close();
+        electing.close();
+        backend.close();
+    }
+
+    private Version book(long... amounts) {
+        return store.append("a", Expected.any(), booked(amounts)).position();
+    }
+
+    private EventHandler define(EventHandlerOptions options, Consumer<RecordedEvent<Event>> during) {
+        return store.handler("mail", options, (event, token) -> {
+            during.accept(event);
+            handled.add(event.data().amount());
+        });
+    }
+
+    @Test
+    void handlerThatIsDefinedDuringAnOutageStartsAtItsDefinition() {
+        book(1);
+        jumpedMillis.addAndGet(1_000);
+        unavailable = true;
+        EventHandler handler = define(fromNow(), event -> {});
+        unavailable = false;
+        assertThat(HandlerCheckpoints.stored(service, "accounts", "mail")).isEqualTo(Version.ABSENT);
+        book(2);
+        jumpedMillis.addAndGet(-30_000); // An event from a node with a slow clock does not end the search.
+        Version end = book(3);
+        jumpedMillis.addAndGet(30_000);
+
+        assertThat(handler.start(elections).whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handled).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void slowHandlerStoresItsCheckpointAfterEachEvent() {
+        Version end = book(1, 2, 3);
+        List<Version> stored = new CopyOnWriteArrayList<>();
+
+        EventHandler handler = define(fromBeginning(), event -> {
+            stored.add(HandlerCheckpoints.stored(service, "accounts", "mail"));
+            jumpedMillis.addAndGet(100);
+        });
+
+        assertThat(handler.start(elections).whenProcessed(end)).succeedsWithin(BOUND);
+        List<RecordedEvent<Event>> events = store.readAll(Version.ABSENT, 2);
+        assertThat(stored)
+                .containsExactly(
+                        Version.ABSENT, events.get(0).position(), events.get(1).position());
+    }
+
+    @Test
+    void slowHandlerDoesNotReceiveAnEventThatWasErasedAfterItsPageWasRead() {
+        Version end = book(1, 2, 3);
+
+        EventHandler handler = define(fromBeginning(), event -> {
+            if (event.number() == 1) {
+                store.erase("a", 2);
+                jumpedMillis.addAndGet(5_000);
+            }
+        });
+
+        assertThat(handler.start(elections).whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handled).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void failedWriteOfTheCheckpointRepeatsNothingInTheSameTerm() {
+        Version end = book(1, 2);
+        EventHandler handler = define(fromBeginning(), event -> unavailable = event.number() == 1);
+
+        handler.start(elections);
+
+        await().atMost(BOUND).until(() -> handler.status().state() == State.RETRYING);
+        assertThat(handled).containsExactly(1L);
+        unavailable = false;
+        assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handled).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void invalidOptionsNameTheirLimit() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ProjectionOptions.defaults().withVersion(0))
+                .withMessage("version must be from 1 to 10000, but is 0");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> fromNow().withRetryTime(Duration.ofDays(2)))
+                .withMessageContaining("between 0 and 1 day");
+        assertThatIllegalArgumentException().isThrownBy(EventFilter::only).withMessageContaining("at least 1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> store.handler("", fromNow(), (event, token) -> {}))
+                .withMessageContaining("handler name");
+    }
+
+    @Test
+    void checkpointOfHigherVersionSurvivesItsText() {
+        for (Version position : List.of(Version.ABSENT, new Version(Long.MAX_VALUE, 64, Long.MIN_VALUE))) {
+            Checkpoint checkpoint = new Checkpoint(position, 7, ProjectionOptions.MAX_VERSION);
+
+            assertThat(Checkpoint.parse(checkpoint.text())).isEqualTo(checkpoint);
+        }
+    }
+}
