@@ -2,6 +2,7 @@ package io.distsync.boot;
 
 import io.distsync.DistributedSync;
 import io.distsync.Versioned;
+import io.distsync.event.EventFilter;
 import io.distsync.event.EventStore;
 import io.distsync.event.RecordedEvent;
 import io.distsync.version.Version;
@@ -18,9 +19,20 @@ public final class SyncFlux {
         return JdkFlowAdapter.flowPublisherToFlux(store.publisher(after));
     }
 
+    /** Returns the stored and future events after a position that the filter does not ignore. */
+    public static <E> Flux<RecordedEvent<E>> events(EventStore<E> store, Version after, EventFilter filter) {
+        return JdkFlowAdapter.flowPublisherToFlux(store.publisher(after, filter));
+    }
+
     /** Returns the stored and future events of one stream after the given number. */
     public static <E> Flux<RecordedEvent<E>> events(EventStore<E> store, String stream, long after) {
         return JdkFlowAdapter.flowPublisherToFlux(store.publisher(stream, after));
+    }
+
+    /** Returns the stored and future events of one stream after the given number that the filter does not ignore. */
+    public static <E> Flux<RecordedEvent<E>> events(
+            EventStore<E> store, String stream, long after, EventFilter filter) {
+        return JdkFlowAdapter.flowPublisherToFlux(store.publisher(stream, after, filter));
     }
 
     /** Returns the current state and every later change. See {@link DistributedSync#publisher()}. */

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Meter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The gauges of event stores and projections. */
+/** The gauges of event stores, projections and event handlers. */
 enum EventMeter implements DocumentedMeter {
     SIZE("sync.events.size", "bytes", "Estimated size of the events of an event store", EventMeters.STORE),
     LIMIT(
@@ -17,7 +17,7 @@ enum EventMeter implements DocumentedMeter {
     LAG(
             "sync.projection.lag",
             "revisions",
-            "Distance from the checkpoint of a projection to the last event",
+            "Distance from the checkpoint of a projection or an event handler to the last event",
             EventMeters.STORE,
             EventMeters.PROJECTION),
     REBUILD_LAG(
@@ -29,7 +29,7 @@ enum EventMeter implements DocumentedMeter {
     STATE(
             "sync.projection.state",
             null,
-            "1 if the projection is in the state, otherwise 0",
+            "1 if the projection or event handler is in the state, otherwise 0",
             EventMeters.STORE,
             EventMeters.PROJECTION,
             EventMeters.STATE),

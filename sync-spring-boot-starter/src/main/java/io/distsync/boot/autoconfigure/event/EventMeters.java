@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.metrics.MeterTag;
+import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
-import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** Registers the gauges of the {@link EventStore} and {@link Projection} beans. Mocks have no name and get no gauges. */
+/** Registers the gauges of the {@link EventStore} and {@link EventConsumer} beans. Mocks have no name and get no gauges. */
 final class EventMeters implements MeterBinder {
 
     static final MeterTag STORE = MeterTag.any("store");
@@ -19,9 +19,9 @@ final class EventMeters implements MeterBinder {
     static final MeterTag STATE = MeterTag.oneOf("state", ProjectionStatus.State.values());
 
     private final ObjectProvider<EventStore<?>> stores;
-    private final ObjectProvider<Projection> projections;
+    private final ObjectProvider<EventConsumer> projections;
 
-    EventMeters(ObjectProvider<EventStore<?>> stores, ObjectProvider<Projection> projections) {
+    EventMeters(ObjectProvider<EventStore<?>> stores, ObjectProvider<EventConsumer> projections) {
         this.stores = stores;
         this.projections = projections;
     }
@@ -43,7 +43,7 @@ final class EventMeters implements MeterBinder {
                 .register(registry);
     }
 
-    private static void bind(Projection projection, MeterRegistry registry) {
+    private static void bind(EventConsumer projection, MeterRegistry registry) {
         Tags tags = Tags.of(STORE.of(projection.status().store()), PROJECTION.of(projection.name()));
         Map<EventMeter, ToDoubleFunction<ProjectionStatus>> values = Map.of(
                 EventMeter.LAG, status -> status.active().lag(),

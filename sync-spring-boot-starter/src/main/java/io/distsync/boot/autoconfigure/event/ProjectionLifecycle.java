@@ -2,23 +2,30 @@ package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.election.SyncElections;
+import io.distsync.event.EventConsumer;
+import io.distsync.event.EventHandler;
 import io.distsync.event.EventProcessing;
 import io.distsync.event.EventStore;
 import io.distsync.event.Projection;
+import io.distsync.event.ProjectionStatus.Generation;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Starts the {@link Projection} beans after all beans exist, so database migrations have run. Stops all projections and
+ * Starts the {@link Projection} and {@link EventHandler} beans after all beans exist, so database migrations have run. Stops all consumers and
  * subscriptions of the {@link EventStore} beans before the container destroys any bean, and continues them on a restart.
  */
 final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, StoreResetListener {
@@ -29,25 +36,25 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
     private static final Duration RESET_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RESET_POLL = Duration.ofMillis(1);
 
-    private final List<Projection> projections;
+    private final List<EventConsumer> projections;
     private final ObjectProvider<SyncElections> elections;
     private final List<EventProcessing> work;
     private volatile boolean running;
 
     /** @param ownBeans the event stores and projections of this context. A parent context stops its own */
-    ProjectionLifecycle(List<Projection> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
+    ProjectionLifecycle(List<EventConsumer> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
         this.projections = projections;
         this.elections = elections;
         this.work =
                 ownBeans.flatMap(bean -> processingOf(bean).stream()).distinct().toList();
     }
 
-    /** Returns the processing of an {@link EventStore} or a {@link Projection}. A mock and any other bean have none. */
+    /** Returns the processing of an {@link EventStore} or an {@link EventConsumer}. A mock and any other bean have none. */
     static Optional<EventProcessing> processingOf(Object bean) {
         if (bean instanceof EventStore<?> store) {
             return Optional.ofNullable(store.processing());
         }
-        return bean instanceof Projection projection ? Optional.ofNullable(projection.processing()) : Optional.empty();
+        return bean instanceof EventConsumer consumer ? Optional.ofNullable(consumer.processing()) : Optional.empty();
     }
 
     @Override
@@ -102,34 +109,54 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
 
     @Override
     public void beforeReset() {
-        real().forEach(Projection::stop);
+        real().forEach(EventConsumer::stop);
+    }
+
+    @Override
+    public void afterReset() {
+        real().forEach(consumer -> {
+            if (consumer instanceof Projection projection) {
+                rebuild(projection);
+            } else if (consumer instanceof EventHandler handler) {
+                rewind(handler);
+            }
+        });
     }
 
     /** Rebuilds from the empty event store, which empties every kind of read model. */
-    @Override
-    public void afterReset() {
-        real().forEach(projection -> {
-            long generation = awaitGenerationAfter(projection, 0);
-            projection.rebuild();
-            projection.resume();
-            awaitGenerationAfter(projection, generation);
+    private static void rebuild(Projection projection) {
+        long generation = await(projection, active -> active.number() > 0).number();
+        projection.rebuild();
+        projection.resume();
+        await(projection, active -> active.number() > generation);
+    }
+
+    /** Gives up the checkpoint and the parked events, which the reset has deleted. */
+    private static void rewind(EventHandler handler) {
+        handler.retryParked();
+        Set<Version> abandoned = new HashSet<>();
+        await(handler, active -> {
+            if (abandoned.add(active.checkpoint())) { // A running event can still move the checkpoint.
+                handler.resumeAcceptingLoss();
+            }
+            return active.checkpoint().isAbsent() && active.parked().isEmpty();
         });
     }
 
     /** Omits mocks, which have no status. */
-    private Stream<Projection> real() {
+    private Stream<EventConsumer> real() {
         return projections.stream().filter(projection -> projection.status() != null);
     }
 
-    private static long awaitGenerationAfter(Projection projection, long previous) {
+    private static Generation await(EventConsumer consumer, Predicate<Generation> condition) {
         for (long polls = RESET_TIMEOUT.dividedBy(RESET_POLL); polls > 0; polls--) {
-            long generation = projection.status().active().number();
-            if (generation > previous) {
-                return generation;
+            Generation active = consumer.status().active();
+            if (condition.test(active)) {
+                return active;
             }
             LockSupport.parkNanos(RESET_POLL.toNanos());
         }
-        throw new IllegalStateException(
-                "a projection was not reset within " + Text.of(RESET_TIMEOUT) + ": " + projection.status());
+        throw new IllegalStateException("a projection or an event handler was not reset within "
+                + Text.of(RESET_TIMEOUT) + ": " + consumer.status());
     }
 }

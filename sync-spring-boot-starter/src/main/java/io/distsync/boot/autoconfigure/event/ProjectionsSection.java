@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
-import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the projections in the {@code sync} endpoint, and reports problems of projections and event stores as degraded health. */
+/** Shows the projections and event handlers in the {@code sync} endpoint, and reports their problems and those of event stores as degraded health. */
 final class ProjectionsSection implements StatusSection {
 
     private static final double NEARLY_FULL = 0.9;
@@ -24,8 +24,8 @@ final class ProjectionsSection implements StatusSection {
         this.durabilityWarning = durabilityWarning;
     }
 
-    Stream<Projection> projections() {
-        return stores.stream().flatMap(store -> store.projections().stream());
+    Stream<EventConsumer> projections() {
+        return stores.stream().flatMap(store -> Stream.concat(store.projections().stream(), store.handlers().stream()));
     }
 
     @Override
@@ -35,7 +35,7 @@ final class ProjectionsSection implements StatusSection {
 
     @Override
     public List<ProjectionStatus> describe(int limit) {
-        return projections().limit(limit).map(Projection::status).toList();
+        return projections().limit(limit).map(EventConsumer::status).toList();
     }
 
     @Override

@@ -4,13 +4,14 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.election.SyncElections;
+import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
-import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -25,21 +26,26 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Auto-configuration that starts and monitors projections. It applies only if the application has an {@link EventStore} bean. */
+/** Auto-configuration that starts and monitors projections and event handlers. It applies only if the application has an {@link EventStore} bean. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({EventStore.class, SyncProperties.class})
 public final class SyncEventAutoConfiguration {
 
     @Bean
     ProjectionLifecycle syncProjectionLifecycle(
-            ObjectProvider<Projection> projections,
+            ObjectProvider<EventConsumer> projections,
             ObjectProvider<SyncElections> elections,
             ApplicationContext context) {
         return new ProjectionLifecycle(
                 projections.orderedStream().toList(),
                 elections,
-                Stream.of(EventStore.class, Projection.class)
+                Stream.of(EventStore.class, EventConsumer.class)
                         .flatMap(type -> context.getBeansOfType(type, false, true).values().stream()));
+    }
+
+    @Bean
+    static HandlerStartup syncEventHandlerStartup(ListableBeanFactory beans) {
+        return new HandlerStartup(beans);
     }
 
     @Bean
@@ -77,7 +83,7 @@ public final class SyncEventAutoConfiguration {
     static class MetricsConfiguration {
 
         @Bean
-        EventMeters syncEventMeters(ObjectProvider<EventStore<?>> stores, ObjectProvider<Projection> projections) {
+        EventMeters syncEventMeters(ObjectProvider<EventStore<?>> stores, ObjectProvider<EventConsumer> projections) {
             return new EventMeters(stores, projections);
         }
     }

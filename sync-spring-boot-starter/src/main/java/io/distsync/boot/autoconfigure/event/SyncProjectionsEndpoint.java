@@ -1,6 +1,8 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.error.RejectedException;
+import io.distsync.event.EventConsumer;
+import io.distsync.event.EventHandler;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.internal.message.Text;
@@ -17,28 +19,29 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 @Endpoint(id = "syncprojections", defaultAccess = Access.READ_ONLY)
 public final class SyncProjectionsEndpoint {
 
-    private final Supplier<Stream<Projection>> projections;
+    private final Supplier<Stream<? extends EventConsumer>> projections;
 
-    SyncProjectionsEndpoint(Supplier<Stream<Projection>> projections) {
+    SyncProjectionsEndpoint(Supplier<Stream<? extends EventConsumer>> projections) {
         this.projections = projections;
     }
 
-    /** Lists the projections that this node defines. */
+    /** Lists the projections and event handlers that this node defines. */
     @ReadOperation
     public List<ProjectionStatus> projections() {
-        return projections.get().map(Projection::status).toList();
+        return projections.get().map(EventConsumer::status).toList();
     }
 
     /**
-     * Stores a command for the projection's owner, which may be another node.
+     * Stores a command for the owner of a projection or an event handler, which may be another node.
      *
      * @param command {@code stop}, {@code resume}, {@code rebuild}, {@code rebuild-accepting-loss}, {@code cancel-rebuild},
      *     {@code skip} or {@code retry-parked}. After a trim, {@code rebuild} is an invalid request; see
-     *     {@link Projection#rebuildAcceptingLoss}
+     *     {@link Projection#rebuildAcceptingLoss}. An event handler refuses the commands for rebuilds, and also accepts
+     *     {@code resume-accepting-loss}
      */
     @WriteOperation
     public void command(String store, String projection, String command) {
-        Projection target = projections
+        EventConsumer target = projections
                 .get()
                 .filter(each ->
                         each.name().equals(projection) && each.status().store().equals(store))
@@ -48,16 +51,31 @@ public final class SyncProjectionsEndpoint {
         switch (command) {
             case "stop" -> target.stop();
             case "resume" -> target.resume();
-            case "rebuild" -> rebuild(target);
-            case "rebuild-accepting-loss" -> target.rebuildAcceptingLoss();
-            case "cancel-rebuild" -> target.cancelRebuild();
+            case "resume-accepting-loss" -> asHandler(target).resumeAcceptingLoss();
+            case "rebuild" -> rebuild(asProjection(target));
+            case "rebuild-accepting-loss" -> asProjection(target).rebuildAcceptingLoss();
+            case "cancel-rebuild" -> asProjection(target).cancelRebuild();
             case "skip" -> skip(target);
             case "retry-parked" -> target.retryParked();
             default ->
                 throw invalid(
-                        "command must be stop, resume, rebuild, rebuild-accepting-loss, cancel-rebuild, skip or retry-parked, but is '"
+                        "command must be stop, resume, resume-accepting-loss, rebuild, rebuild-accepting-loss, cancel-rebuild, skip or retry-parked, but is '"
                                 + Text.quote(command) + "'");
         }
+    }
+
+    private static Projection asProjection(EventConsumer consumer) {
+        if (consumer instanceof Projection projection) {
+            return projection;
+        }
+        throw invalid("'" + Text.quote(consumer.name()) + "' is an event handler, which is never rebuilt");
+    }
+
+    private static EventHandler asHandler(EventConsumer consumer) {
+        if (consumer instanceof EventHandler handler) {
+            return handler;
+        }
+        throw invalid("'" + Text.quote(consumer.name()) + "' is a projection; rebuild it if its checkpoint is gone");
     }
 
     private static void rebuild(Projection projection) {
@@ -68,9 +86,9 @@ public final class SyncProjectionsEndpoint {
         }
     }
 
-    private static void skip(Projection projection) {
+    private static void skip(EventConsumer consumer) {
         try {
-            projection.skip();
+            consumer.skip();
         } catch (IllegalStateException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }

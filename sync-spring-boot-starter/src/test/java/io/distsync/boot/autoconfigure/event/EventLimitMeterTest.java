@@ -3,9 +3,9 @@ package io.distsync.boot.autoconfigure.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
-import io.distsync.event.Projection;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Map;
@@ -32,7 +32,7 @@ class EventLimitMeterTest {
 
             new EventMeters(
                             beans.getBeanProvider(ResolvableType.forClass(EventStore.class)),
-                            beans.getBeanProvider(Projection.class))
+                            beans.getBeanProvider(EventConsumer.class))
                     .bindTo(registry);
 
             assertThat(registry.get("sync.events.limit").gauge().value()).hasToString(expected);
