@@ -6,11 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
-import io.distsync.boot.SqlReadModels;
+import io.distsync.event.EventHandler;
+import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
-import io.distsync.event.Projection;
-import io.distsync.event.RecordedEvent;
-import io.distsync.event.SqlReadModel;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -24,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -37,32 +34,21 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
-import org.springframework.transaction.PlatformTransactionManager;
 
 @FullBuildTest
 class OutboxTest {
 
-    record Outbox(KafkaTemplate<String, String> kafka) implements SqlReadModel.Handler<OrderPlaced> {
-
-        @Override
-        public void apply(Connection connection, long generation, RecordedEvent<OrderPlaced> event) {
-            kafka.send("orders", event.stream(), event.id() + " " + event.data().quantity())
-                    .join();
-        }
-
-        @Override
-        public void deleteBefore(Connection connection, long generation) {}
-    }
-
     static class OutboxConfiguration {
 
         @Bean
-        Projection outbox(
-                EventStore<OrderPlaced> events,
-                DataSource source,
-                PlatformTransactionManager manager,
-                KafkaTemplate<String, String> kafka) {
-            return events.projection("outbox", SqlReadModels.of(source, manager, "outbox", new Outbox(kafka)));
+        EventHandler outbox(EventStore<OrderPlaced> events, KafkaTemplate<String, String> kafka) {
+            return events.handler("outbox", EventHandlerOptions.fromBeginning(), (event, token) -> {
+                kafka.send(
+                                "orders",
+                                event.stream(),
+                                event.id() + " " + event.data().quantity())
+                        .join();
+            });
         }
 
         @Bean
@@ -83,7 +69,7 @@ class OutboxTest {
     void onlyCommittedOrdersReachKafkaEvenIfTheOutboxStartsLater() throws SQLException {
         PostgresServer server = PostgresServer.shared();
         String database = server.createDatabase();
-        server.execute(database, Shop.SCHEMA + ";" + SqlReadModel.SCHEMA);
+        server.execute(database, Shop.SCHEMA);
         try (EmbeddedKafka kafka = EmbeddedKafka.launch("auto.create.topics.enable=true", "num.partitions=1")) {
             try (ConfigurableApplicationContext shop = start(server.url(database), kafka, Shop.class, Orders.class)) {
                 Orders orders = shop.getBean(Orders.class);

@@ -1,12 +1,18 @@
 package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
+import io.distsync.backend.Subscription;
 import io.distsync.boot.SqlReadModels;
+import io.distsync.boot.SyncFlux;
 import io.distsync.election.SyncElections;
 import io.distsync.event.AppendResult;
 import io.distsync.event.Decider;
+import io.distsync.event.EventFilter;
+import io.distsync.event.EventHandler;
+import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
@@ -15,6 +21,7 @@ import io.distsync.event.MapReadModel;
 import io.distsync.event.MemoryReadModel;
 import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
+import io.distsync.event.ProjectionOptions;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.SqlReadModel;
 import io.distsync.lease.Fence;
@@ -27,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
@@ -38,7 +46,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Runs the examples of docs/recipes/events.md. */
+/** Runs the examples of events.md, projections.md and event-handlers.md in docs/recipes. */
 @Timeout(60)
 class EventExamplesTest {
 
@@ -72,6 +80,10 @@ class EventExamplesTest {
 
     record DepositedV1(long euros) {}
 
+    interface Mailer {
+        void sendReceipt(String idempotencyKey, String account, long cents);
+    }
+
     static class Beans {
 
         @Bean
@@ -97,6 +109,21 @@ class EventExamplesTest {
         @Bean
         SqlReadModel<AccountEvent> bookings(DataSource source, PlatformTransactionManager manager, JdbcTemplate jdbc) {
             return SqlReadModels.of(source, manager, "bookings", new Bookings(jdbc));
+        }
+
+        @Bean
+        Projection bookingProjection(EventStore<AccountEvent> events, SqlReadModel<AccountEvent> bookings) {
+            return events.projection(
+                    "bookings", bookings, ProjectionOptions.defaults().withVersion(2));
+        }
+
+        @Bean
+        EventHandler receipts(EventStore<AccountEvent> events, Mailer mailer) {
+            return events.handler(
+                    "receipts",
+                    EventHandlerOptions.fromNow().withFilter(EventFilter.only(Deposited.class)),
+                    (event, token) -> mailer.sendReceipt(
+                            event.id(), event.stream(), event.data().change()));
         }
     }
 
@@ -218,6 +245,46 @@ class EventExamplesTest {
     }
 
     @Test
+    void handlerSendsReceiptsForNewDeposits() throws Exception {
+        List<Long> receipts = new CopyOnWriteArrayList<>();
+        events.append("account-7", Expected.any(), List.of(new Deposited(1)));
+        EventHandler handler = new Beans().receipts(events, (key, account, cents) -> receipts.add(cents));
+        events.append("account-7", Expected.any(), List.of(new Deposited(2), new Withdrawn(-3)));
+
+        handler.start(elections).whenProcessed(events.position()).get();
+
+        assertThat(receipts).containsExactly(2L);
+
+        EventHandlerOptions options = EventHandlerOptions.fromNow().withRetryTime(Duration.ofHours(1));
+
+        assertThat(events.handler("patient", options, (event, token) -> {}).name())
+                .isEqualTo("patient");
+    }
+
+    @Test
+    void filters() {
+        List<RecordedEvent<AccountEvent>> received = new CopyOnWriteArrayList<>();
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        events.append("account-7", Expected.any(), List.of(new Withdrawn(-3), new Deposited(2)));
+
+        EventFilter deposits = EventFilter.only(Deposited.class);
+        EventFilter withoutAudits = EventFilter.ignoring("audited");
+
+        Subscription subscription = events.subscribe(Version.ABSENT, deposits, received::add, failures::add);
+
+        await().until(() -> !received.isEmpty());
+        subscription.close();
+        assertThat(failures).isEmpty();
+        assertThat(received)
+                .containsExactly(
+                        SyncFlux.events(events, "account-7", 0, deposits).blockFirst());
+        assertThat(SyncFlux.events(events, Version.ABSENT, withoutAudits)
+                        .map(RecordedEvent::number)
+                        .blockFirst())
+                .isEqualTo(1);
+    }
+
+    @Test
     void readModelInSpringTransaction() throws Exception {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -232,6 +299,12 @@ class EventExamplesTest {
         try (Projection projection = events.projection("bookings", bookings, FailurePolicy.PARK, Duration.ZERO)
                 .start(elections)) {
             projection.whenProcessed(events.position()).get();
+        }
+        events.erase("account-7", 2);
+        try (Projection upgraded =
+                new Beans().bookingProjection(events, bookings).start(elections)) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> upgraded.status().active().number() > 1);
         }
         assertThat(jdbc.queryForList(
                         "SELECT cents FROM booking WHERE generation = (SELECT generation FROM sync_read_model WHERE name = 'bookings')",
