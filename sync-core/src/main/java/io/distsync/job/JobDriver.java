@@ -251,7 +251,7 @@ final class JobDriver implements JobView.Observer {
 
     void refreshShards() {
         attempts.values().forEach(JobAttempt::stopIfInvalid);
-        Map<ShardGroup, List<Shard>> owned = new IdentityHashMap<>();
+        IdentityHashMap<ShardGroup, List<Shard>> owned = new IdentityHashMap<>();
         for (LocalJob job : jobs.values()) {
             if (job.hasShards()) {
                 job.refreshShards(view.job(job.name()), group -> owned.computeIfAbsent(group, ShardGroup::owned));
