@@ -38,7 +38,7 @@ class DashboardTest {
 
     /** Observation timers need no panel: they duplicate other meters and exist only with a tracer. */
     private static final Pattern OBSERVATION_TIMER =
-            Pattern.compile("sync_(update|commit|listener)(_active)?_seconds(_max)?");
+            Pattern.compile("sync_(update|commit|listener|job)(_active)?_seconds(_max)?");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
