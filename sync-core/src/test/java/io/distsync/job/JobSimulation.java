@@ -85,7 +85,9 @@ final class JobSimulation implements AutoCloseable {
 
     /** Stops the jobs of the node before it is replaced. */
     void shutDown(SimulatedNode node, long downMillis, Consumer<SimulatedNode> application) {
-        node.process.after(0, () -> node.jobs.stop().thenRun(() -> replace(node, downMillis, application)));
+        node.process.after(0, () -> {
+            var unused = node.jobs.stop().thenRun(() -> replace(node, downMillis, application));
+        });
     }
 
     SimulatedNode node(String name) {
