@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-class InMemoryJoinedCommitsTest extends JoinedCommitsContract {
+class InMemoryJoinedCommitsTest extends JoinedFinishContract {
 
     @AutoClose
     private final LocalSyncBackend backend = LocalSyncBackend.create();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
 @ServerTest
-class JdbcTransactionsTest extends JoinedCommitsContract {
+class JdbcTransactionsTest extends JoinedFinishContract {
 
     private static PostgresServer server;
     private static String database;

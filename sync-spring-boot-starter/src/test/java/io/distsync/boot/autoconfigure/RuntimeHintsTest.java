@@ -15,6 +15,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
@@ -427,6 +428,9 @@ class RuntimeHintsTest {
 
         @EachShard("tenants")
         void sharded() {}
+
+        @SyncJob(name = "job", cron = "-")
+        void job() {}
     }
 
     static class Inherited<T> {

@@ -57,7 +57,7 @@ final class ForeignRuns implements AutoCloseable {
             LogEvent.JOBS_SHARED
                     .on(log)
                     .log(
-                            "Job '{}' was last run by '{}', which is another application, so this one did not run it. Give each"
+                            "Job '{}' was last run by '{}', which is another application with the same namespace. Give each"
                                     + " application its own sync.jobs.namespace. If the application was renamed, or shares"
                                     + " its jobs on purpose, set sync.jobs.namespace=default",
                             Text.printable(job.name()),

@@ -62,9 +62,6 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
             }
             return cron(cron);
         }
-        if (!job.zone().isEmpty()) {
-            throw method.invalid("has a zone, but no cron expression.", "Remove the zone.");
-        }
         JobSchedule periodic = rate.isEmpty()
                 ? read("fixedDelay", delay, text -> JobSchedule.fixedDelay(duration(text)))
                 : read("fixedRate", rate, text -> JobSchedule.fixedRate(duration(text)));

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.method;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -39,7 +40,7 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        Object proxy = super.postProcessAfterInitialization(bean, beanName);
+        Object proxy = advise(bean, beanName);
         if (proxy instanceof Advised advised) {
             SpringRetry.moveInsideRetries(advised, advisor);
         }
@@ -47,6 +48,15 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
             methods.check(proxy);
         }
         return proxy;
+    }
+
+    private Object advise(Object bean, String beanName) {
+        try {
+            return super.postProcessAfterInitialization(bean, beanName);
+        } catch (AopConfigException e) {
+            methods.check(bean); // Names the method of a final class.
+            throw e;
+        }
     }
 
     /** Checks the target class, because the class of a JDK proxy lacks the target's annotations. */

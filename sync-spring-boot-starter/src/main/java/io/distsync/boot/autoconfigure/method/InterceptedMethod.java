@@ -43,7 +43,7 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
     }
 
     void checkIntercepted(Method method, Object proxy) {
-        int modifiers = method.getModifiers();
+        int modifiers = method.getModifiers() | (proxy.getClass().getModifiers() & Modifier.FINAL);
         boolean intercepted = AopUtils.isJdkDynamicProxy(proxy)
                 ? Arrays.stream(proxy.getClass().getInterfaces())
                         .anyMatch(it -> ClassUtils.hasMethod(it, method.getName(), method.getParameterTypes()))
