@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.RequestId;
 import io.distsync.error.StaleTokenException;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobOutcome;
@@ -18,9 +19,9 @@ import io.distsync.job.JobRun;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
@@ -59,7 +60,8 @@ abstract class JoinedFinishContract extends JoinedCommitsContract {
         backend()
                 .commit(Commit.of(
                         "sync.jobs:" + stock.name(),
-                        UUID.randomUUID().toString(),
+                        RequestId.NONE,
+                        Version.ABSENT,
                         List.of(),
                         List.of(Mutation.delete("lease/job/0/0"))))
                 .toCompletableFuture()

@@ -147,7 +147,8 @@ class RuntimeHintsTest {
                         // Annotated methods and their declarations in proxied interfaces.
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
-                        "ListenerScanner org.springframework.core.MethodIntrospector.selectMethods",
+                        "BeanMethods org.springframework.core.MethodIntrospector.selectMethods",
+                        "JobCall java.lang.reflect.Method.invoke",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
                         // Strings, lists and maps.

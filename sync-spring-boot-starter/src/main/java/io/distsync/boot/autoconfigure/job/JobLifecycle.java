@@ -7,13 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Lets jobs run while the context runs. This bean starts after the web server and the shard groups, and stops before them, so a
- * running job keeps everything that it uses.
+ * Lets jobs run while the context runs. As with {@code @Scheduled}, the first run follows the start of all lifecycle beans. This
+ * bean stops before the web server and the shard groups, so a running job keeps everything that it uses.
  */
-final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+final class JobLifecycle implements SmartLifecycle, ApplicationListener<ApplicationContextEvent> {
 
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 128;
 
@@ -21,6 +23,7 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextC
     private final ApplicationContext context;
     private final boolean enabled;
     private volatile boolean running;
+    private boolean refreshed;
     private boolean accepting;
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
@@ -33,16 +36,23 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<ContextC
     @Override
     public synchronized void start() {
         running = true;
-        if (enabled) {
+        if (enabled && refreshed) {
             accepting = true;
             jobs.start();
         }
     }
 
-    /** Earlier phases can take long to stop, and no run must start meanwhile. */
     @Override
-    public void onApplicationEvent(ContextClosedEvent event) {
-        if (event.getApplicationContext().equals(context)) {
+    public synchronized void onApplicationEvent(ApplicationContextEvent event) {
+        if (!event.getApplicationContext().equals(context)) {
+            return;
+        }
+        if (event instanceof ContextRefreshedEvent) {
+            refreshed = true;
+            if (running) {
+                start();
+            }
+        } else if (event instanceof ContextClosedEvent) { // Earlier phases can take long to stop.
             var unused = drain();
         }
     }

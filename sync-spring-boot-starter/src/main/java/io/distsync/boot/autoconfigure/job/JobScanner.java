@@ -13,7 +13,9 @@ import io.distsync.job.SyncJobs;
 import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -29,6 +31,8 @@ final class JobScanner implements SmartInitializingSingleton, DisposableBean {
     private final SyncJobs jobs;
     private final JobAttributes.Defaults defaults;
     private final Map<String, JobMethod> methods = new HashMap<>();
+    private final Set<String> declaredNames = new HashSet<>();
+    private volatile boolean scanned;
     private volatile @Nullable ForeignRuns foreignRuns;
 
     JobScanner(ConfigurableListableBeanFactory beans, SyncJobs jobs, JobAttributes.Defaults defaults) {
@@ -40,15 +44,26 @@ final class JobScanner implements SmartInitializingSingleton, DisposableBean {
     @Override
     public void afterSingletonsInstantiated() {
         BeanMethods.forEach(beans, SyncJob.class, (beanName, type, method, annotation) -> {
+            declaredNames.add(annotation.name());
             InterceptedMethod described = InterceptedMethod.of(SyncJob.class, method, type);
             add(
                     new JobMethod(beanName, type, method, described),
                     new JobAttributes(described, annotation, new EmbeddedValueResolver(beans), defaults));
         });
+        scanned = true;
         SyncJobsProperties properties = defaults.properties();
         if (!methods.isEmpty() && properties.enabled() && properties.namespace() == null && defaults.clustered()) {
             foreignRuns =
                     new ForeignRuns(jobs, beans.getBean(Environment.class), Scheduler.threaded("distsync-jobs-check"));
+        }
+    }
+
+    /** Rejects a job that appears only after the scan, because it would never run. */
+    void requireScanned(InterceptedMethod method, SyncJob annotation) {
+        if (scanned && !declaredNames.contains(annotation.name())) {
+            throw method.invalid(
+                    "is not scheduled, because the declared type of its bean did not show it at startup.",
+                    "Declare the bean with its own class, or as a singleton that is not lazy.");
         }
     }
 

@@ -79,12 +79,16 @@ public final class SyncJobsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncJobPostProcessor(Environment environment) {
+    static AnnotatedMethodPostProcessor syncJobPostProcessor(
+            ConfigurableListableBeanFactory beans, Environment environment) {
+        AnnotatedMethods<SyncJob, SyncJob> methods = new AnnotatedMethods<>(SyncJob.class, (described, method, job) -> {
+            if (beans.getSingleton("syncJobScanner") instanceof JobScanner scanner) {
+                scanner.requireScanned(described, job);
+            }
+            return job;
+        });
         AnnotatedMethodPostProcessor processor = new AnnotatedMethodPostProcessor(
-                new AnnotatedMethods<>(SyncJob.class, (described, method, annotation) -> described),
-                new BodyInterceptor(),
-                Ordered.LOWEST_PRECEDENCE,
-                environment);
+                methods, new BodyInterceptor(), Ordered.LOWEST_PRECEDENCE, environment);
         processor.setBeforeExistingAdvisors(false);
         return processor;
     }

@@ -137,6 +137,15 @@ class InvalidJobTest {
     }
 
     @Test
+    void jobThatTheDeclaredTypeHidesIsRefusedWhenItAppears() {
+        var context = applications.start(
+                it -> it.registerBean("hidden", Object.class, Configured::new, bean -> bean.setLazyInit(true)));
+
+        assertThatThrownBy(() -> context.getBean("hidden"))
+                .hasMessageContainingAll("Configured.run()", "is not scheduled");
+    }
+
+    @Test
     void frozenProxyIsRefused() {
         ProxyFactory factory = new ProxyFactory(new Configured());
         factory.setFrozen(true);

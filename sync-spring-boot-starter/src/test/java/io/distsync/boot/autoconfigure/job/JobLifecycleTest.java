@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 
@@ -120,6 +121,42 @@ class JobLifecycleTest {
         context.close();
 
         assertThat(histories).containsExactly(List.of());
+    }
+
+    static class Client implements SmartLifecycle {
+
+        private final SyncJobs jobs;
+        private volatile boolean running;
+
+        Client(SyncJobs jobs) {
+            this.jobs = jobs;
+        }
+
+        @SyncJob(name = "job", fixedRate = 1)
+        void run() {
+            assertThat(running).isTrue();
+        }
+
+        @Override
+        public void start() {
+            jobs.whenIdle().join();
+            running = true;
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    @Test
+    void firstRunFollowsTheStartOfAllLifecycleBeans() {
+        assertThat(outcomes(applications.start(Client.class))).containsExactly(SUCCEEDED);
     }
 
     @Test

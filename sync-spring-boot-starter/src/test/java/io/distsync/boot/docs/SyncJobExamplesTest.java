@@ -1,0 +1,97 @@
+package io.distsync.boot.docs;
+
+import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+import io.distsync.boot.EachShard;
+import io.distsync.boot.SyncJob;
+import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
+import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
+import io.distsync.job.JobOptions;
+import io.distsync.job.JobRecord;
+import io.distsync.job.JobRun;
+import io.distsync.job.SyncJobs;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Runs the examples of {@link SyncJob} in docs/recipes/jobs.md. */
+class SyncJobExamplesTest {
+
+    static class Invoices {
+
+        final List<Object> sent = new CopyOnWriteArrayList<>();
+
+        void sendUpTo(Instant due) {
+            sent.add(due);
+        }
+
+        void remind(int shard) {
+            sent.add(shard);
+        }
+    }
+
+    static class Billing {
+
+        private final Invoices invoices;
+        private final SyncShardGroups groups;
+        private final JdbcTemplate jdbc;
+
+        Billing(Invoices invoices, SyncShardGroups groups, JdbcTemplate jdbc) {
+            this.invoices = invoices;
+            this.groups = groups;
+            this.jdbc = jdbc;
+        }
+
+        @SyncJob(name = "invoices", cron = "0 30 2 * * *", zone = "Europe/Berlin")
+        void sendInvoices(JobRun run) {
+            invoices.sendUpTo(run.due());
+        }
+
+        @SyncJob(name = "reminders", fixedDelayString = "${reminders.delay:10m}", retries = 3, timeLimit = "5m")
+        @EachShard("tenants")
+        void sendReminders() {
+            invoices.remind(groups.current().index());
+        }
+
+        @SyncJob(name = "interest", cron = "@daily", zone = "UTC", catchUp = JobOptions.ALL, retries = 10)
+        @Transactional
+        void bookInterest(JobRun run) {
+            jdbc.update("INSERT INTO interest (due) VALUES (?)", Timestamp.from(run.due()));
+        }
+    }
+
+    @Test
+    void annotatedMethodsRun() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        SyncAutoConfiguration.class,
+                        SyncShardsAutoConfiguration.class,
+                        SyncJobsAutoConfiguration.class))
+                .withPropertyValues("sync.shards.groups.tenants.count=2")
+                .withBean(JdbcTemplate.class, () -> mock(JdbcTemplate.class))
+                .withUserConfiguration(Invoices.class, Billing.class)
+                .run(context -> {
+                    SyncJobs jobs = context.getBean(SyncJobs.class);
+                    Instant due = jobs.trigger("invoices");
+                    jobs.trigger("interest");
+
+                    await().untilAsserted(() -> {
+                        assertThat(context.getBean(Invoices.class).sent).contains(due, 0, 1);
+                        assertThat(jobs.history("interest"))
+                                .extracting(JobRecord::outcome)
+                                .contains(SUCCEEDED);
+                    });
+                });
+    }
+}
