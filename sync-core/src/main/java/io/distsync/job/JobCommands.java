@@ -4,7 +4,6 @@ import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
-import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import io.distsync.error.BackendUnavailableException;
@@ -41,12 +40,10 @@ final class JobCommands {
 
     private final Context context;
     private final JobDriver driver;
-    private final SyncMap<StoredJobEntry> map;
 
     JobCommands(Context context, JobDriver driver) {
         this.context = context;
         this.driver = driver;
-        this.map = context.map();
     }
 
     static ServiceClosedException closed() {
@@ -57,14 +54,15 @@ final class JobCommands {
     Versioned<StoredJobEntry> update(String name, UnaryOperator<Definition> change) {
         String key = Slot.DEFINITION + name;
         await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
-        Optional<Versioned<StoredJobEntry>> current = map.get(key);
+        Optional<Versioned<StoredJobEntry>> current = context.map().get(key);
         while (true) {
             Versioned<StoredJobEntry> entry = current.orElseThrow(() -> new UnknownJobException(name));
             Definition changed =
                     change.apply(Objects.requireNonNull(entry.value().definition()));
-            CommitOutcome<StoredJobEntry> outcome = map.commit(commit -> commit.expect(key, entry.version())
-                    .put(key, StoredJobEntry.of(changed))
-                    .select(Selection.keys(key)));
+            CommitOutcome<StoredJobEntry> outcome = context.map()
+                    .commit(commit -> commit.expect(key, entry.version())
+                            .put(key, StoredJobEntry.of(changed))
+                            .select(Selection.keys(key)));
             if (outcome instanceof CommitOutcome.Committed<StoredJobEntry> committed) {
                 await(whenViewHas(outcome.head()));
                 return committed.written().get(0).versioned();
@@ -114,7 +112,7 @@ final class JobCommands {
                 .toList();
         if (records.isEmpty()) {
             await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
-            if (map.get(Slot.DEFINITION + name).isEmpty()) {
+            if (context.map().get(Slot.DEFINITION + name).isEmpty()) {
                 throw new UnknownJobException(name);
             }
         }
@@ -164,7 +162,7 @@ final class JobCommands {
         Version head = Version.ABSENT;
         for (int from = 0; from < deletes.size(); from += DELETES_PER_COMMIT) {
             var batch = deletes.subList(from, Math.min(deletes.size(), from + DELETES_PER_COMMIT));
-            CommitOutcome<StoredJobEntry> outcome = map.commit(commit -> {
+            CommitOutcome<StoredJobEntry> outcome = context.map().commit(commit -> {
                 commit.expect(key, definition.version());
                 batch.forEach(delete -> delete.accept(commit));
             });
@@ -190,7 +188,8 @@ final class JobCommands {
         String after = null;
         MapPage<StoredJobEntry> page;
         do {
-            page = map.read(new Selection.Range(kind + name + "/", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+            page = context.map()
+                    .read(new Selection.Range(kind + name + "/", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
             entries.addAll(page.entries());
             after = entries.isEmpty() ? null : entries.get(entries.size() - 1).key();
         } while (page.more());
@@ -207,7 +206,7 @@ final class JobCommands {
     }
 
     List<JobStatus> fetchStatus() {
-        if (!await(whenViewHas(map.read(Selection.none()).head()))) {
+        if (!await(whenViewHas(context.map().read(Selection.none()).head()))) {
             throw new DeadlineExceededException("the jobs were not loaded within "
                     + Text.of(context.runtime().service().timeout()));
         }
@@ -218,7 +217,8 @@ final class JobCommands {
     /** The view can lag behind the commits of a step, so only a node that stays idle while its view catches up is idle. */
     CompletableFuture<Void> whenIdle() {
         return stepCountWhenIdle()
-                .thenCompose(before -> map.readAsync(Selection.none())
+                .thenCompose(before -> context.map()
+                        .readAsync(Selection.none())
                         .thenCompose(page -> whenViewHas(page.head()))
                         .thenCompose(reached -> stepCountWhenIdle())
                         .thenCompose(

@@ -78,7 +78,7 @@ final class JobDriver implements JobView.Observer {
     JobDriver(Context context, int concurrency) {
         this.context = context;
         this.concurrency = concurrency;
-        this.view = new JobView(context.map(), context.mailbox(), this);
+        this.view = new JobView(context.topic(), context.mailbox(), this);
         this.clockCheck = new ClockCheck(context, this::advance);
     }
 

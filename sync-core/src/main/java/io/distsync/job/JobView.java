@@ -3,7 +3,6 @@ package io.distsync.job;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
-import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.internal.concurrent.Mailbox;
@@ -38,7 +37,7 @@ final class JobView {
 
     private record Waiter(Version head, CompletableFuture<Void> reached) {}
 
-    private final SyncMap<StoredJobEntry> map;
+    private final JobTopic topic;
     private final Mailbox mailbox;
     private final Observer observer;
     private final List<Waiter> waiters = new ArrayList<>();
@@ -46,8 +45,8 @@ final class JobView {
     private @Nullable Version head;
     private boolean following;
 
-    JobView(SyncMap<StoredJobEntry> map, Mailbox mailbox, Observer observer) {
-        this.map = map;
+    JobView(JobTopic topic, Mailbox mailbox, Observer observer) {
+        this.topic = topic;
         this.mailbox = mailbox;
         this.observer = observer;
     }
@@ -58,7 +57,7 @@ final class JobView {
             return;
         }
         following = true;
-        var unused = map.follow(Scope.entries(), Version.ABSENT, new MapListener<>() {
+        var unused = topic.map().follow(Scope.entries(), Version.ABSENT, new MapListener<>() {
             @Override
             public void onSnapshot(List<MapEntry<StoredJobEntry>> entries, Version at) {
                 mailbox.post(() -> replace(entries, at));

@@ -46,11 +46,15 @@ final class SlotWriter {
     record Context(
             String node,
             RecipeRuntime runtime,
-            SyncMap<StoredJobEntry> map,
+            JobTopic topic,
             Mailbox mailbox,
             Timers timers,
             JobClock clock,
             JobMetrics metrics) {
+
+        SyncMap<StoredJobEntry> map() {
+            return topic.map();
+        }
 
         LeasedEntry.Context<StoredJobEntry> entries(SyncMap<StoredJobEntry> target) {
             return new LeasedEntry.Context<>(target, runtime.keeper(), mailbox::post);

@@ -1,8 +1,6 @@
 package io.distsync.job;
 
-import io.distsync.SyncMap;
 import io.distsync.SyncService;
-import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.internal.concurrent.Mailbox;
@@ -64,12 +62,11 @@ public final class SyncJobs implements AutoCloseable {
 
     private SyncJobs(Builder builder) {
         RecipeRuntime runtime = builder.runtime.build();
-        SyncMap<StoredJobEntry> map =
-                runtime.service().map(Topic.of(OWNER.topicName(builder.namespace), StoredJobEntry.class));
+        JobTopic topic = new JobTopic(runtime.service(), OWNER.topicName(builder.namespace));
         Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
         JobClock clock = new JobClock(builder.clock, runtime.time(), builder.maxClockSkew);
         Timers timers = new Timers(mailbox, runtime.scheduler());
-        context = new Context(builder.node, runtime, map, mailbox, timers, clock, builder.metrics);
+        context = new Context(builder.node, runtime, topic, mailbox, timers, clock, builder.metrics);
         driver = new JobDriver(context, builder.concurrency);
         commands = new JobCommands(context, driver);
         stopTimeout = builder.stopTimeout;
@@ -256,7 +253,7 @@ public final class SyncJobs implements AutoCloseable {
     private void release(CompletableFuture<Void> stopped) {
         CloseAwaiter.await(stopped, stopTimeout.plus(CloseAwaiter.STORE_TIMEOUT));
         context.mailbox().post(driver::close);
-        context.map().close();
+        context.topic().close();
         context.runtime().close();
     }
 

@@ -52,6 +52,7 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
     /** The starter looks for these classes at run time, and a native image finds only registered classes. */
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "jakarta.validation.Validator",
+            "net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock",
             "org.springframework.data.redis.connection.RedisConnectionFactory",
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.yaml.snakeyaml.Yaml",
