@@ -1,6 +1,7 @@
 package io.distsync.job;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
@@ -230,7 +231,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
                         ? writer.restore(version, before.state())
                         : writer.end(claimed(), version, ending, needsFence(ending)))
                 .whenComplete((current, failure) -> {
-                    if (failure != null && !context.runtime().service().isClosed()) {
+                    if (failure != null && !isClosed(failure)) {
                         SlotWriter.logFailure(slot.job(), retry + 1, failure);
                         context.timers().schedule(BACKOFF.delay(retry), () -> record(ending, retry + 1));
                         return;
@@ -248,6 +249,11 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
                     lease.release();
                     recorded.complete(null);
                 });
+    }
+
+    private boolean isClosed(Throwable failure) {
+        return context.runtime().service().isClosed()
+                || Objects.requireNonNullElse(failure.getCause(), failure) instanceof ServiceClosedException;
     }
 
     private static boolean needsFence(Ending ending) {
