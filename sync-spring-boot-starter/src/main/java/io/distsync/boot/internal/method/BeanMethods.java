@@ -19,7 +19,7 @@ public final class BeanMethods {
     /** Receives each annotated method. */
     public interface Visitor<A> {
 
-        /** @param type the class of the bean behind its proxies */
+        /** Receives a method, and the class of its bean behind all proxies. */
         void visit(String beanName, Class<?> type, Method method, A annotation);
     }
 
