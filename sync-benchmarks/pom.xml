@@ -24,6 +24,7 @@
     <hazelcast.version>5.5.0</hazelcast.version>
     <axon.version>4.13.0</axon.version>
     <curator.version>5.9.0</curator.version>
+    <db-scheduler.version>16.7.1</db-scheduler.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
   </properties>
 
@@ -153,6 +154,11 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-jdbc-template</artifactId>
       <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
     </dependency>
 
     <dependency>

@@ -64,6 +64,11 @@ record Database(Fixture fixture, DataSource connections) {
         return fixture.service(backend());
     }
 
+    /** Runs SQL on a new connection. */
+    void execute(String sql) {
+        new Pool(connections).run(connection -> Pool.execute(connection, sql));
+    }
+
     /** Runs the statements that create an application's tables, and returns that application's pool. */
     Pool pool(String... tables) {
         HikariConfig config = new HikariConfig();

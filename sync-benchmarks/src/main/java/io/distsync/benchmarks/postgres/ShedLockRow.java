@@ -13,19 +13,21 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** ShedLock's JDBC provider on the database's clock. It neither renews its lease nor waits, and has no fencing token. */
 record ShedLockRow(Pool pool, LockProvider provider) implements SharedLock {
 
-    private static final String TABLE = """
+    static final String TABLE = """
             CREATE TABLE shedlock (
                 name varchar(64) PRIMARY KEY, lock_until timestamp NOT NULL,
                 locked_at timestamp NOT NULL, locked_by varchar(255) NOT NULL)""";
 
     static SharedLock open(Database database) {
         Pool pool = database.pool(TABLE);
-        return new ShedLockRow(
-                pool,
-                new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
-                        .withJdbcTemplate(new JdbcTemplate(pool.dataSource()))
-                        .usingDbTime()
-                        .build()));
+        return new ShedLockRow(pool, provider(pool));
+    }
+
+    static LockProvider provider(Pool pool) {
+        return new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
+                .withJdbcTemplate(new JdbcTemplate(pool.dataSource()))
+                .usingDbTime()
+                .build());
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
  * The verified result of a comparison.
  *
  * @param comparison the measured comparison
- * @param values for each contender, its figure in each round
+ * @param values for each contender, its figures of the measured rounds
  */
 public record Figures(Comparison comparison, List<List<Double>> values) {
 
@@ -18,16 +18,17 @@ public record Figures(Comparison comparison, List<List<Double>> values) {
 
     /** Returns the comparison's row of the Markdown table. */
     public String row() {
-        Metric metric = comparison.metric();
-        Spread own = Spread.of(values.get(0));
+        String own = comparison.metric().summary(values.get(0));
         String peers = IntStream.range(1, values.size()).mapToObj(this::peer).collect(Collectors.joining("<br>"));
-        return "| `%s` | %s | %s %s | %s |"
-                .formatted(comparison.name(), comparison.workload(), metric.median(own), metric.range(own), peers);
+        return "| `%s` | %s | %s | %s |".formatted(comparison.name(), comparison.workload(), own, peers);
     }
 
     private String peer(int index) {
         Metric metric = comparison.metric();
         List<Double> peer = values.get(index);
+        if (!metric.hasSpeedUp()) {
+            return comparison.contenders().get(index).name() + " " + metric.summary(peer);
+        }
         // The figures of one round share the state of the machine, so each round has its own ratio.
         Spread speedUp = Spread.of(IntStream.range(0, peer.size())
                 .mapToObj(round -> metric.speedUp(values.get(0).get(round), peer.get(round)))

@@ -34,13 +34,16 @@ public record Rounds(int warmUp, int measured, Duration turn) {
             return new Figures(
                     comparison,
                     entrants.stream()
-                            .map(entrant -> entrant.values().subList(warmUp, warmUp + measured))
+                            .map(entrant -> entrant.turns().stream()
+                                    .skip(warmUp)
+                                    .flatMap(List::stream)
+                                    .toList())
                             .toList());
         }
     }
 
     /** A contender's trial and the figures of its turns. */
-    private record Entrant(String label, Trial trial, List<Double> values) {
+    private record Entrant(String label, Trial trial, List<List<Double>> turns) {
 
         static Entrant setUp(Comparison comparison, Contender contender, Fixture fixture) {
             String label = comparison.name() + ", " + contender.name();
@@ -53,7 +56,7 @@ public record Rounds(int warmUp, int measured, Duration turn) {
 
         void takeTurn(Duration turn) {
             try {
-                values.add(trial.run(turn));
+                turns.add(trial.figures(turn));
             } catch (RuntimeException e) {
                 throw new IllegalStateException(label + ": a turn failed", e);
             }
