@@ -44,6 +44,14 @@ sync:
       products:
         # The sample's database has no transactions or replicas that could return an old row.
         settling-time: 0s
+  jobs:
+    # Ctrl-C interrupts the job at once, and another node repeats the run.
+    stop-timeout: 0s
+
+sample:
+  report:
+    period: 30s
+    duration: 15s
 
 logging:
   pattern:
