@@ -178,12 +178,14 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
         Running old = start(node, kind, 1);
         old.sumAt(node.book("a", 1, POISON));
         Running upgraded = start(new Node(), kind, 2, this::failUntilRepaired);
-        upgraded.when(State.FAILED);
+        long started =
+                Objects.requireNonNull(upgraded.when(State.FAILED).rebuild()).number();
         node.store.erase("a", 1);
 
         old.projection().rebuild();
 
         awaitSum(old, POISON);
+        upgraded.when(status -> status.rebuild() != null && status.rebuild().number() > started);
         repaired = true;
         old.projection().resume();
         awaitSum(old, 10 * POISON);
