@@ -300,8 +300,7 @@ final class JobDriver implements JobView.Observer {
     private CompletableFuture<?> register(LocalJob job, long now) {
         StoredJob stored = view.job(job.name());
         long since = context.clock().before(now, nanos() - job.knownSinceNanos());
-        long formerNextDue = stored.definition() == null ? NEVER : stored.firstUnfinishedDue();
-        Definition definition = job.rule().define(stored.definition(), formerNextDue, since);
+        Definition definition = stored.redefine(job.rule(), since);
         String key = Slot.DEFINITION + job.name();
         return context.map()
                 .commitAsync(commit ->

@@ -149,6 +149,19 @@ final class StoredJob {
                 : Math.max(state.progress().due() < definition.firstDue() ? 0 : state.next(), definition.firstDue());
     }
 
+    /** Returns the definition with which a node registers the job. The first due time of a rate or a delay follows the last run. */
+    Definition redefine(JobRule rule, long now) {
+        if (definition == null) {
+            return rule.define(null, JobSchedule.NEVER, now);
+        }
+        Definition changed = rule.define(definition.value(), firstUnfinishedDue(), now);
+        long firstDue = currentSlots().stream()
+                .mapToLong(slot -> rule.nextDue(changed.since(), facts(slot).progress()))
+                .min()
+                .orElseThrow();
+        return new Definition(changed.schedule(), changed.since(), firstDue, changed.paused(), changed.requested());
+    }
+
     /** Returns the earliest due time that is not finished, by the stored schedule. The job must have a definition. */
     long firstUnfinishedDue() {
         return currentSlots().stream()

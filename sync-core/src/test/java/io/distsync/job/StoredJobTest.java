@@ -8,6 +8,7 @@ import io.distsync.job.StoredJobEntry.Run;
 import io.distsync.job.StoredJobEntry.State;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -62,6 +63,17 @@ class StoredJobTest {
                 .mapToLong(index -> dues.getOrDefault(new Slot("job", shards, index), 0L))
                 .min()
                 .orElseThrow();
+    }
+
+    @Test
+    void lengthenedRateIsNotOverdueForNodesWithoutTheJob() {
+        StoredJob job = defined();
+        job.setState(WHOLE, finished(100, null), nextVersion());
+        JobRule slower = new JobRule(JobSchedule.fixedRate(Duration.ofSeconds(1)), JobOptions.defaults());
+
+        job.setDefinition(job.redefine(slower, 105), nextVersion());
+
+        assertThat(StoredJob.storedNextDue(job.facts(WHOLE))).isEqualTo(1_100);
     }
 
     @Test
