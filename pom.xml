@@ -188,6 +188,11 @@
         <version>${shedlock.version}</version>
       </dependency>
       <dependency>
+        <groupId>net.javacrumbs.shedlock</groupId>
+        <artifactId>shedlock-spring</artifactId>
+        <version>${shedlock.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-commons</artifactId>
         <version>${spring-cloud-commons.version}</version>

@@ -1,0 +1,58 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.boot.SyncJob;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
+import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
+import io.distsync.job.SyncJobs;
+import java.util.concurrent.atomic.AtomicInteger;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Runs the example of docs/operations/migration.md that keeps the lock of ShedLock. */
+class ShedLockMigrationExampleTest {
+
+    interface Reports {
+        void write();
+    }
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "10m")
+    static class Reporting {
+
+        private final Reports reports;
+
+        Reporting(Reports reports) {
+            this.reports = reports;
+        }
+
+        @SyncJob(name = "report", cron = "0 0 2 * * *", zone = "Europe/Berlin")
+        @SchedulerLock(name = "report", lockAtLeastFor = "1m")
+        void writeReport() {
+            reports.write();
+        }
+    }
+
+    @Test
+    void callOfAnOldNodeDoesNotRepeatTheRun() {
+        AtomicInteger written = new AtomicInteger();
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        SyncAutoConfiguration.class, SyncLockAutoConfiguration.class, SyncJobsAutoConfiguration.class))
+                .withBean(Reports.class, () -> written::incrementAndGet)
+                .withUserConfiguration(Reporting.class)
+                .run(context -> {
+                    context.getBean(SyncJobs.class).trigger("report");
+                    await().until(() -> written.get() == 1);
+
+                    context.getBean(Reporting.class).writeReport();
+
+                    assertThat(written).hasValue(1);
+                });
+    }
+}
