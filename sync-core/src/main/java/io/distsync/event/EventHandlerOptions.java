@@ -8,14 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of an {@link EventHandler}. The start applies only when the cluster first sees the handler's name; afterwards
  * the handler continues at its checkpoint. By default, a handler receives all event types, and a failing event stops it
- * after 30 seconds. Immutable; the {@code with} methods return copies.
+ * after a day. Immutable; the {@code with} methods return copies.
  */
 public final class EventHandlerOptions {
 
     private final @Nullable Version start;
     private final ProjectionOptions processing;
+    private final boolean hasRetryTime;
 
-    private EventHandlerOptions(@Nullable Version start, ProjectionOptions processing) {
+    private EventHandlerOptions(@Nullable Version start, ProjectionOptions processing, boolean hasRetryTime) {
+        this.hasRetryTime = hasRetryTime;
         this.start = start;
         this.processing = processing;
     }
@@ -26,7 +28,7 @@ public final class EventHandlerOptions {
      * handler later finds its start by the {@linkplain RecordedEvent#time() times} of the events.
      */
     public static EventHandlerOptions fromNow() {
-        return new EventHandlerOptions(null, ProjectionOptions.defaults());
+        return new EventHandlerOptions(null, ProjectionOptions.defaults(), false);
     }
 
     /** Returns options for a handler that starts with the oldest retained event. */
@@ -36,22 +38,26 @@ public final class EventHandlerOptions {
 
     /** Returns options for a handler that starts after the position of an event, such as the checkpoint of its predecessor. */
     public static EventHandlerOptions after(Version position) {
-        return new EventHandlerOptions(Objects.requireNonNull(position, "position"), ProjectionOptions.defaults());
+        return new EventHandlerOptions(
+                Objects.requireNonNull(position, "position"), ProjectionOptions.defaults(), false);
     }
 
     /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
     public EventHandlerOptions withFailurePolicy(FailurePolicy value) {
-        return new EventHandlerOptions(start, processing.withFailurePolicy(value));
+        return new EventHandlerOptions(start, processing.withFailurePolicy(value), hasRetryTime);
     }
 
-    /** Returns a copy with another {@linkplain ProjectionOptions#withRetryTime retry time}, from 0 to 1 day. */
+    /**
+     * Returns a copy with another {@linkplain ProjectionOptions#withRetryTime retry time}, from 0 to 1 day. With {@link
+     * FailurePolicy#STOP}, the default is a day, so that the handler outlasts an outage of its receiver. Otherwise it is 30 seconds.
+     */
     public EventHandlerOptions withRetryTime(Duration value) {
-        return new EventHandlerOptions(start, processing.withRetryTime(value));
+        return new EventHandlerOptions(start, processing.withRetryTime(value), true);
     }
 
     /** Returns a copy that handles only some event types. */
     public EventHandlerOptions withFilter(EventFilter value) {
-        return new EventHandlerOptions(start, processing.withFilter(value));
+        return new EventHandlerOptions(start, processing.withFilter(value), hasRetryTime);
     }
 
     /** Returns {@code null} for a handler that starts now. */
@@ -61,6 +67,8 @@ public final class EventHandlerOptions {
     }
 
     ProjectionOptions processing() {
-        return processing;
+        return hasRetryTime || processing.policy() != FailurePolicy.STOP
+                ? processing
+                : processing.withRetryTime(ProjectionOptions.MAX_RETRY_TIME);
     }
 }

@@ -8,8 +8,8 @@ import java.util.Objects;
 public final class ProjectionOptions {
 
     static final int MAX_VERSION = 10_000;
+    static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
 
-    private static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
     private static final ProjectionOptions DEFAULTS =
             new ProjectionOptions(1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all());
 

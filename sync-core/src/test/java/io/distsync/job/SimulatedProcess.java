@@ -61,7 +61,7 @@ final class SimulatedProcess implements Scheduler {
 
     /** The jitter of a back-off has no seed. Only such a delay has a fraction of a millisecond, so a seeded delay replaces it. */
     private Duration reproducible(Duration delay) {
-        return delay.getNano() % 1_000_000 == 0 ? delay : Duration.ofMillis(10 + random.nextInt(400));
+        return delay.toNanos() % 1_000_000 == 0 ? delay : Duration.ofMillis(10 + random.nextInt(400));
     }
 
     void after(long millis, Runnable task) {
