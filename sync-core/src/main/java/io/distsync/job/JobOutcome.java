@@ -29,7 +29,7 @@ public enum JobOutcome {
     /** One or more due times did not run, because they exceed {@link JobOptions#withCatchUp}. */
     MISSED;
 
-    /** Returns whether the outcome counts towards {@link JobStatus#failures()}. */
+    /** Returns whether the outcome always counts towards {@link JobStatus#failures()}. */
     public boolean isFailure() {
         return this == FAILED || this == TIMED_OUT || this == LOST;
     }

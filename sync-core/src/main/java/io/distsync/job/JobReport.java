@@ -95,9 +95,12 @@ final class JobReport {
         if (run != null && (run.node() == null || !facts.leased())) {
             return run.node() == null ? run.time() : run.due();
         }
+        Run postponed = facts.state().postponed();
         long scheduled = local == null || local.problem() != null
                 ? StoredJob.storedNextDue(facts)
-                : local.rule().nextUnstarted(facts.definition().since(), facts.progress(), run);
+                : local.rule()
+                        .nextUnstarted(
+                                facts.definition().since(), facts.progress(), postponed == null ? run : postponed);
         return facts.isRequested() ? Math.min(scheduled, facts.definition().requested()) : scheduled;
     }
 

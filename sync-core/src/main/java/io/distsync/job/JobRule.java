@@ -31,6 +31,11 @@ record JobRule(JobSchedule schedule, JobOptions options) {
             return definition.requested() > progress.request();
         }
 
+        /** Returns whether a pause keeps the run from starting, or the next due time if there is no run. */
+        boolean holdsBack(@Nullable Run run) {
+            return definition.paused() && (run == null || !run.manual());
+        }
+
         /** Returns the run of the slot, unless the slots of another number of shards have finished its due time. */
         @Nullable
         Run unfinishedRun() {
@@ -55,7 +60,8 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         if (stored.schedule().equals(schedule.description())) {
             return stored;
         }
-        long since = formerNextDue > now ? Math.max(now, stored.since()) : stored.since();
+        long restOfInitialDelay = Math.min(Math.max(0, stored.since() - now), schedule.initialDelayMillis());
+        long since = formerNextDue > now ? now + restOfInitialDelay : stored.since();
         return definition(since, stored.paused(), stored.requested());
     }
 
@@ -83,7 +89,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         if (facts.isRequested()) {
             return 0;
         }
-        if (facts.definition().paused() && (run == null || !run.manual())) {
+        if (facts.holdsBack(run)) {
             return NEVER;
         }
         return run != null ? run.time() : nextDue(facts.definition().since(), facts.progress());
@@ -91,7 +97,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
 
     /**
      * Starts an attempt on an unclaimed slot whose action time has come. The result is unclaimed if all due times are missed. An
-     * unfinished run comes first and also satisfies a request. A request comes before the schedule.
+     * unfinished run comes first if it may start, and a request comes before the schedule.
      *
      * @param now the time by which due times have come
      * @param stamp the time to record
@@ -99,24 +105,27 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     Transition start(Facts facts, String node, long now, long stamp) {
         Run run = facts.unfinishedRun();
         long requested = facts.definition().requested();
-        Progress progress = facts.progress().max(new Progress(0, 0, requested));
-        if (run != null) {
+        Progress progress = facts.progress();
+        Run postponed = facts.state().postponed();
+        if (run != null && (!facts.isRequested() || (run.time() <= now && !facts.holdsBack(run)))) {
             Run next = new Run(run.due(), run.manual(), run.attempt() + 1, run.failures(), run.losses(), node, stamp);
-            return transition(facts, progress, next, null);
+            return transition(facts, progress, next, postponed, null);
         }
         if (facts.isRequested()) {
-            return transition(facts, progress, new Run(requested, true, 1, 0, 0, node, stamp), null);
+            Run manual = new Run(requested, true, 1, 0, 0, node, stamp);
+            Progress taken = progress.max(new Progress(0, 0, requested));
+            return transition(facts, taken, manual, run == null || run.manual() ? postponed : run, null);
         }
         long first = nextDue(facts.definition().since(), progress);
         long lastMissed = lastMissed(first, now);
         if (lastMissed < first) {
-            return transition(facts, progress, new Run(first, false, 1, 0, 0, node, stamp), null);
+            return transition(facts, progress, new Run(first, false, 1, 0, 0, node, stamp), null, null);
         }
         String detail = "up to " + Instant.ofEpochMilli(lastMissed);
         HistoryItem missed = new HistoryItem(first, false, 0, node, stamp, stamp, JobOutcome.MISSED, true, detail);
         long due = schedule.after(lastMissed, first);
         Run next = due <= now ? new Run(due, false, 1, 0, 0, node, stamp) : null;
-        return transition(facts, progress.max(new Progress(lastMissed, 0, 0)), next, missed);
+        return transition(facts, progress.max(new Progress(lastMissed, 0, 0)), next, null, missed);
     }
 
     /** Returns the last due time that does not run, or a time before the first one. Bisects, because a year can have millions. */
@@ -168,7 +177,10 @@ record JobRule(JobSchedule schedule, JobOptions options) {
                 outcome,
                 next == null,
                 cut(detail));
-        return transition(facts, progress, next, record);
+        Run postponed = facts.state().postponed();
+        return next == null
+                ? transition(facts, progress, postponed, null, record)
+                : transition(facts, progress, next, postponed, record);
     }
 
     private @Nullable Run nextAttempt(Run run, JobOutcome outcome, long stamp) {
@@ -192,17 +204,19 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         return first >= LONGEST_BACKOFF_MILLIS ? first : Math.min(LONGEST_BACKOFF_MILLIS, first << Math.min(retry, 22));
     }
 
-    private Transition transition(Facts facts, Progress progress, @Nullable Run run, @Nullable HistoryItem record) {
+    private Transition transition(
+            Facts facts, Progress progress, @Nullable Run run, @Nullable Run postponed, @Nullable HistoryItem record) {
         State before = facts.state();
         int failures = before.failures();
-        if (record != null && record.outcome().isFailure()) {
+        if (record != null && record.failed()) {
             failures++;
         } else if (record != null && record.outcome() == JobOutcome.SUCCEEDED) {
             failures = 0;
         }
-        long next = nextUnstarted(facts.definition().since(), progress, run);
+        long next = nextUnstarted(facts.definition().since(), progress, postponed == null ? run : postponed);
         long records = before.records() + (record == null ? 0 : 1);
-        return new Transition(new State(progress, run, schedule.description(), next, failures, records), record);
+        return new Transition(
+                new State(progress, run, postponed, schedule.description(), next, failures, records), record);
     }
 
     /** Returns the first due time after the given run. A fixed delay has none until that run has finished. */

@@ -86,7 +86,7 @@ public final class JobSchedule {
     }
 
     /**
-     * Returns a copy that postpones the first run in the life of the job.
+     * Returns a copy that postpones the first run in the life of the job. A shorter delay also applies to a job that still waits.
      *
      * @throws IllegalArgumentException if the delay is negative or longer than 100 years
      */
@@ -97,12 +97,14 @@ public final class JobSchedule {
 
     /** Returns the text that status reports show, such as {@code fixed rate 5 min}. */
     public String description() {
-        return description;
+        return initialDelayMillis == 0
+                ? description
+                : description + ", first after " + Text.of(Duration.ofMillis(initialDelayMillis));
     }
 
     @Override
     public String toString() {
-        return description;
+        return description();
     }
 
     /** Validates a duration of a schedule or an option, and returns its milliseconds. */

@@ -167,7 +167,8 @@ final class StoredJob {
         return currentSlots().stream()
                 .map(this::facts)
                 .mapToLong(facts -> {
-                    Run run = facts.unfinishedRun();
+                    Run postponed = facts.state().postponed();
+                    Run run = postponed == null ? facts.unfinishedRun() : postponed;
                     return run == null || run.manual() ? storedNextDue(facts) : run.due();
                 })
                 .min()

@@ -96,14 +96,22 @@ record StoredJobEntry(
     /**
      * The memory of a slot.
      *
+     * @param postponed a scheduled run that waits for its next attempt while a manual run takes its place
      * @param schedule the description of the writer's schedule
      * @param next the next due time by that schedule, for nodes that do not know the job
      * @param failures the number of consecutive attempts that have failed, across due times
      * @param records the number of history items so far
      */
-    record State(Progress progress, @Nullable Run run, String schedule, long next, int failures, long records) {
+    record State(
+            Progress progress,
+            @Nullable Run run,
+            @Nullable Run postponed,
+            String schedule,
+            long next,
+            int failures,
+            long records) {
 
-        static final State NEW = new State(Progress.NONE, null, "", 0, 0, 0);
+        static final State NEW = new State(Progress.NONE, null, null, "", 0, 0, 0);
 
         boolean claimed() {
             return run != null && run.node() != null;
@@ -121,6 +129,11 @@ record StoredJobEntry(
             JobOutcome outcome,
             boolean finished,
             String detail) {
+
+        /** Returns whether the item counts as a failure. So does an interrupted run that no attempt completes. */
+        boolean failed() {
+            return outcome.isFailure() || (outcome == JobOutcome.INTERRUPTED && finished);
+        }
 
         JobRecord toRecord(Slot slot) {
             return new JobRecord(

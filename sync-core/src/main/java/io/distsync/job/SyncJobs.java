@@ -137,10 +137,10 @@ public final class SyncJobs implements AutoCloseable {
 
     /**
      * Requests a run on any node, even if the job is paused, and returns when the request is stored. The run starts after the
-     * current one. Requests that no attempt has taken on yet share one run, and a waiting retry starts at once in its place. The run
-     * replaces no due time, but a fixed delay counts from its end.
+     * current one. Requests that no attempt has taken on yet share one run, and a request replaces the waiting retry of an earlier
+     * manual run. The run replaces neither a due time nor its retries, but a fixed delay counts from its end.
      *
-     * @return the due time of the run, unless it shares that of another request or of a retry
+     * @return the due time of the run, unless it shares that of a later request
      * @throws UnknownJobException if no node has stored the job
      */
     public Instant trigger(String name) {

@@ -241,7 +241,8 @@ class JobRuleTest {
 
                 assertThat(job.attempt(outcome)).isEqualTo(finished);
                 assertThat(job.history.get(attempt - 1).attempt()).isEqualTo(attempt);
-                assertThat(job.state.failures()).isEqualTo(outcome == SUCCEEDED ? 0 : failures + losses);
+                int abandoned = outcome == INTERRUPTED && finished ? 1 : 0;
+                assertThat(job.state.failures()).isEqualTo(outcome == SUCCEEDED ? 0 : failures + losses + abandoned);
             }
             assertThat(job.actionTime()).isEqualTo(T + HOUR);
         });
@@ -260,7 +261,7 @@ class JobRuleTest {
     }
 
     @Test
-    void pauseHoldsRetryUntilRequestStartsIt() {
+    void pauseHoldsRetryEvenAcrossManualRun() {
         Job job = new Job(HOURLY, DEFAULTS.withRetries(1));
         job.attempt(FAILED);
 
@@ -268,7 +269,44 @@ class JobRuleTest {
         assertThat(job.actionTime()).isEqualTo(NEVER);
 
         job.definition = job.definition.withRequest(T + 1);
-        assertThat(job.drain(T + 1)).containsExactly(T);
+        assertThat(job.drain(T + HOUR / 2)).containsExactly(T + 1);
+
+        job.definition = job.definition.withPaused(false);
+        assertThat(job.drain(T + HOUR / 2)).containsExactly(T);
+    }
+
+    @Test
+    void manualRunsLeaveWaitingRetryUnchanged() {
+        Job job = new Job(HOURLY, DEFAULTS.withRetries(1));
+        job.attempt(FAILED);
+        Run waiting = job.state.run();
+
+        for (long request = T + 1; request <= T + 3; request++) {
+            job.definition = job.definition.withRequest(request);
+            assertThat(job.start(request)).isEqualTo(new Run(request, true, 1, 0, 0, "node", request));
+            job.end(request < T + 3 ? FAILED : SUCCEEDED, request);
+        }
+
+        assertThat(job.state.run()).isNotNull().isEqualTo(waiting);
+        assertThat(job.state.postponed()).isNull();
+    }
+
+    @Test
+    void interruptedRunCountsAsFailureIfNothingRepeatsIt() {
+        Job job = new Job(HOURLY, DEFAULTS.withRepeats(0));
+
+        job.attempt(INTERRUPTED);
+
+        assertThat(job.state.failures()).isOne();
+    }
+
+    @Test
+    void shorterInitialDelayAppliesToWaitingJob() {
+        Job job = new Job(HOURLY.withInitialDelay(Duration.ofHours(1_000)), DEFAULTS);
+
+        job.changeTo(HOURLY, T + 5);
+
+        assertThat(job.actionTime()).isEqualTo(T + 5);
     }
 
     @Test
@@ -303,7 +341,7 @@ class JobRuleTest {
     void changedScheduleKeepsInitialDelayAndPause() {
         Job job = new Job(HOURLY.withInitialDelay(Duration.ofHours(5)), DEFAULTS);
 
-        job.changeTo(JobSchedule.fixedRate(Duration.ofSeconds(1)), T + 1);
+        job.changeTo(JobSchedule.fixedRate(Duration.ofSeconds(1)).withInitialDelay(Duration.ofHours(5)), T + 1);
         assertThat(job.actionTime()).isEqualTo(T + 5 * HOUR);
 
         job.definition = job.definition.withPaused(true);

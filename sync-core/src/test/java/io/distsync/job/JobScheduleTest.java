@@ -47,7 +47,7 @@ class JobScheduleTest {
     @Test
     void descriptionIsStableAndTellsPeriodsApart() {
         assertThat(JobSchedule.fixedRate(Duration.ofMinutes(5)).withInitialDelay(Duration.ofHours(1)))
-                .hasToString("fixed rate 5 min");
+                .hasToString("fixed rate 5 min, first after 1 h");
         assertThat(JobSchedule.fixedDelay(Duration.ofMillis(250))).hasToString("fixed delay 250 ms");
         RandomTrials.run(500, random -> {
             Duration period = Duration.ofMillis(random.between(1, random.of(5_000L, 4_000_000L, 4_000_000_000L)));

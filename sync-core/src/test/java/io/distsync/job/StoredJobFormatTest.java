@@ -35,12 +35,12 @@ class StoredJobFormatTest {
             """
             {"definition":{"schedule":"fixed rate 1 s","since":1,"firstDue":2,"paused":true,"requested":3},\
             "state":null,"holder":null,"record":null}""",
-            StoredJobEntry.of(
-                    new State(new Progress(1, 2, 3), new Run(4, false, 5, 6, 7, "a", 8), "s", Long.MAX_VALUE, 0, 9)),
+            StoredJobEntry.of(new State(
+                    new Progress(1, 2, 3), new Run(4, false, 5, 6, 7, "a", 8), null, "s", Long.MAX_VALUE, 0, 9)),
             """
             {"definition":null,"state":{"progress":{"due":1,"ended":2,"request":3},\
             "run":{"due":4,"manual":false,"attempt":5,"failures":6,"losses":7,"node":"a","time":8},\
-            "schedule":"s","next":9223372036854775807,"failures":0,"records":9},"holder":null,"record":null}""",
+            "postponed":null,"schedule":"s","next":9223372036854775807,"failures":0,"records":9},"holder":null,"record":null}""",
             StoredJobEntry.ofHolder("a"),
             """
             {"definition":null,"state":null,"holder":"a","record":null}""",

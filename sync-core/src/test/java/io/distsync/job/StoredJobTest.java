@@ -32,7 +32,7 @@ class StoredJobTest {
     }
 
     private static State finished(long due, @Nullable Run run) {
-        return new State(new Progress(due, 0, 0), run, "schedule", due + (run == null ? 10 : 20), 0, 0);
+        return new State(new Progress(due, 0, 0), run, null, "schedule", due + (run == null ? 10 : 20), 0, 0);
     }
 
     @Test

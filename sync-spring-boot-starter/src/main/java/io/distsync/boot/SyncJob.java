@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
  * so it cannot be {@code @Async}. Each attempt looks up the bean and calls it through its proxy. The rules for proxies are those
  * of {@link SyncLocked}. A call from application code is an ordinary call, and no run of the job.
  *
- * <p><b>Shards.</b> With {@link EachShard}, each shard has its own due times, history and transaction.
+ * <p><b>Shards.</b> With {@link EachShard}, each shard has its own due times, history and transaction. If the number of
+ * shards changes while only some have finished a due time, all new shards run it.
  *
  * <p><b>Transactions.</b> If the method has a read-write transaction on the store's database in PostgreSQL mode, that transaction
  * also finishes the run. Its rows then commit at most once for each due time, and every exception rolls it back, even a checked
