@@ -91,10 +91,11 @@ public final class Aggregates<S, C, E> {
      * <p>With a stale fence, {@code handle} throws {@link StaleTokenException}, even if the command causes no events. A repeated
      * command id still returns its original events, and an exception from the decider still reaches the caller.
      *
-     * @param value replaces any earlier fence of this handler
+     * @param value is checked together with the earlier fences of this handler
+     * @throws IllegalArgumentException if the fences have more than 16 tokens together, or different tokens under one name
      */
     public Aggregates<S, C, E> withFence(Fence value) {
-        return new Aggregates<>(this, Objects.requireNonNull(value, "fence"));
+        return new Aggregates<>(this, Fencing.combine(fence, value));
     }
 
     /**

@@ -52,10 +52,11 @@ public final class Expected {
      * <p>An {@link EventStore#appendOnce} whose events are already stored returns the earlier result, even if its fence has
      * become stale. A retry after an unknown outcome therefore reveals whether the events were appended.
      *
-     * @param value replaces any earlier fence of this expectation
+     * @param value is checked together with the earlier fences of this expectation
+     * @throws IllegalArgumentException if the fences have more than 16 tokens together, or different tokens under one name
      */
     public Expected withFence(Fence value) {
-        return new Expected(minimum, exact, Objects.requireNonNull(value, "fence"));
+        return new Expected(minimum, exact, Fencing.combine(fence, value));
     }
 
     @Nullable

@@ -5,6 +5,7 @@ import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.withIds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Selection;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,45 @@ abstract class FencedAppendConformance extends EventTestBase {
         store.append("a", any(Fence.of("other", FIRST)), booked(4));
         assertThat(store.deleteStream("b", any(NEW))).isTrue();
         assertThat(amounts(node.all())).containsExactly(1L, 3L, 4L);
+    }
+
+    @Test
+    @DisplayName("V30: a write with two fences checks and raises both")
+    void twoFences() {
+        Node node = new Node();
+        EventStore<Event> store = node.store;
+        var accounts = store.aggregates(BALANCE);
+        Fence other = Fence.of("other", SECOND);
+
+        store.append("a", any(NEW).withFence(other).withFence(NEW), booked(1));
+
+        assertStale(() -> store.raiseFence(OLD));
+        assertStale(() -> store.raiseFence(Fence.of("other", FIRST)));
+        assertStale(() -> store.append("a", any(OLD).withFence(other), booked(0)));
+        assertStale(() -> store.append("a", any(other).withFence(OLD), booked(0)));
+        assertStale(() -> store.deleteStream("a", any(OLD).withFence(other)));
+        assertStale(() -> accounts.withFence(OLD).withFence(other).handle("a", 1L));
+        assertStale(() -> accounts.withFence(other).withFence(OLD).handle("a", 0L));
+        assertThat(accounts.withFence(NEW).withFence(other).handle("a", 2L).state())
+                .isEqualTo(3);
+    }
+
+    @Test
+    @DisplayName("V30: the fences of a write have one token for each name, and at most 16 tokens")
+    void incompatibleFences() {
+        var accounts = new Node().store.aggregates(BALANCE);
+        Expected full = IntStream.range(1, 16)
+                .mapToObj(i -> Fence.of("lock" + i, FIRST))
+                .reduce(any(OLD), Expected::withFence, (first, second) -> second);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> any(OLD).withFence(NEW))
+                .withMessageContainingAll("'holder'", FIRST.toString(), SECOND.toString());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> accounts.withFence(NEW).withFence(OLD));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> full.withFence(Fence.of("other", FIRST)))
+                .withMessageContaining("1 to 16 tokens, but has 17");
     }
 
     @Test
