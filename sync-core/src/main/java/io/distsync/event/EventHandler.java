@@ -70,8 +70,8 @@ public final class EventHandler implements EventConsumer {
 
     /**
      * Performs a {@link #resume()}, even if the store has lost the event at the checkpoint. The handler then continues
-     * with the events from one minute before the lost event, so it may repeat some. <b>The effects of the lost events
-     * remain.</b>
+     * with the events from one minute before the lost event, so it may repeat some. It does not return to events
+     * before its start. <b>The effects of the lost events remain.</b>
      */
     public void resumeAcceptingLoss() {
         delivery.resumeAfterLostCheckpoint();

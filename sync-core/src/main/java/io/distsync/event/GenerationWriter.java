@@ -204,7 +204,9 @@ final class GenerationWriter<E> {
                 event.position(),
                 failure.getClass().getName());
         Duration retryTime = definition.options().retryTime();
-        attempts = Outages.isOutage(failure) ? attempts.afterTransientFailure() : attempts.afterFailure(retryTime);
+        attempts = definition.model().isOutage(failure)
+                ? attempts.afterTransientFailure()
+                : attempts.afterFailure(retryTime);
         if (skips.contains(event.position()) || attempts.isExhausted(retryTime)) {
             clearSuspect();
             giveUp(event, failed, failure);

@@ -26,7 +26,19 @@ record HandlerStart(@Nullable Version position, long epochMillis) {
         }
     }
 
+    /**
+     * Returns whether the event precedes the start. If the store has lost the event at the start, a later event can have
+     * a lower revision, so the time must agree.
+     */
+    boolean excludes(StoredEvent event) {
+        return position != null
+                && (event.position().equals(position)
+                        || (!event.position().isNewerThan(position)
+                                && event.isLive()
+                                && event.body().epochMillis() <= epochMillis));
+    }
+
     Version find(Positions positions) {
-        return position != null ? position : positions.before(epochMillis);
+        return position != null ? position : positions.before(epochMillis, event -> false);
     }
 }

@@ -7,6 +7,7 @@ import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Finds positions by reading the index of an event store backwards. */
 record Positions(String store, SyncMap<byte[]> map) {
@@ -36,8 +37,12 @@ record Positions(String store, SyncMap<byte[]> map) {
         }
     }
 
-    /** Returns the position that precedes all events of the given time or later. */
-    Version before(long epochMillis) {
+    /**
+     * Returns the position that precedes all events of the given time or later.
+     *
+     * @param limit accepts an event that the result must not precede
+     */
+    Version before(long epochMillis, Predicate<StoredEvent> limit) {
         Version start = Version.ABSENT;
         boolean searching = true;
         String after = null;
@@ -52,7 +57,7 @@ record Positions(String store, SyncMap<byte[]> map) {
             List<StoredEvent> events = eventsOf(index.get(0));
             for (int i = events.size() - 1; i >= 0; i--) {
                 StoredEvent event = events.get(i);
-                if (event.isTrimmed()) {
+                if (event.isTrimmed() || limit.test(event)) {
                     return searching ? event.position() : start;
                 }
                 if (searching) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the version that has built the active generation, or {@code null} for version 1
  * @param checkpointMillis for an event handler, a time at which the store had the event at its checkpoint
+ * @param start for an event handler, the start that the cluster has accepted
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ProjectionRecord(
@@ -22,11 +23,13 @@ record ProjectionRecord(
         Report report,
         @Nullable Integer version,
         @Nullable Upgrade upgrade,
-        @Nullable Long checkpointMillis) {
+        @Nullable Long checkpointMillis,
+        @Nullable HandlerStart start) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
             new Commands(false, 1, false, false, 0, 0, List.of()),
             new Report(Version.ABSENT, Progress.start(0), null, 0, null),
+            null,
             null,
             null,
             null);
@@ -155,11 +158,11 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(Commands next) {
-        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis);
+        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start);
     }
 
     ProjectionRecord with(Report next) {
-        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis);
+        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start);
     }
 
     /** Returns the parts whose change makes the owner and the upgrader read the record again. */
@@ -188,13 +191,14 @@ record ProjectionRecord(
     }
 
     ProjectionRecord startingAt(Version position, long epochMillis) {
-        return with(report.withGenerations(
-                        Progress.start(SideEffects.GENERATION).at(position), null))
-                .withCheckpointMillis(epochMillis);
+        Report first =
+                report.withGenerations(Progress.start(SideEffects.GENERATION).at(position), null);
+        return new ProjectionRecord(
+                commands, first, version, upgrade, epochMillis, new HandlerStart(position, epochMillis));
     }
 
     ProjectionRecord withCheckpointMillis(long value) {
-        return new ProjectionRecord(commands, report, version, upgrade, value);
+        return new ProjectionRecord(commands, report, version, upgrade, value, start);
     }
 
     // --- versions ---------------------------------------------------------------------------------------------------
@@ -205,7 +209,7 @@ record ProjectionRecord(
     }
 
     ProjectionRecord withServing(int value) {
-        return new ProjectionRecord(commands, report, value == 1 ? null : value, upgrade, checkpointMillis);
+        return new ProjectionRecord(commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start);
     }
 
     ProjectionRecord withUpgrade(UnaryOperator<Upgrade> change) {
@@ -213,7 +217,7 @@ record ProjectionRecord(
     }
 
     private ProjectionRecord replacingUpgrade(@Nullable Upgrade next) {
-        return new ProjectionRecord(commands, report, version, next, checkpointMillis);
+        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start);
     }
 
     private ProjectionRecord withNewUpgrade(int nodeVersion, long active, boolean acceptsLoss) {

@@ -45,6 +45,11 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
     /** Directs readers to an open generation. */
     abstract void activate(FencingToken token, long generation) throws SQLException;
 
+    /** Returns whether a failure to apply an event is retried without a limit, instead of counting against that event. */
+    boolean isOutage(Throwable failure) {
+        return Outages.isOutage(failure);
+    }
+
     /** Returns a view for writing the generation of an {@link Upgrade}. It has its own fence, so the owner continues. */
     ReadModel<E> forUpgrade() {
         throw new UnsupportedOperationException("only a shared read model has versions");

@@ -27,6 +27,7 @@ final class SideEffects<E> extends ReadModel<E> {
     private volatile @Nullable FencingToken term;
     private volatile Checkpoint checkpoint = Checkpoint.START;
     private volatile long checkpointMillis;
+    private volatile @Nullable HandlerStart storedStart;
 
     SideEffects(EventHandler.Action<E> action, HandlerStart start, TimeSource time) {
         this.action = Objects.requireNonNull(action, "action");
@@ -42,6 +43,7 @@ final class SideEffects<E> extends ReadModel<E> {
     void continueAt(FencingToken token, ProjectionRecord record) {
         if (!token.equals(term)) {
             term = token;
+            storedStart = record.start();
             checkpoint = Checkpoint.START.at(record.report().active().position());
             checkpointMillis = Objects.requireNonNullElse(record.checkpointMillis(), start.epochMillis());
         }
@@ -52,14 +54,22 @@ final class SideEffects<E> extends ReadModel<E> {
         return checkpointMillis;
     }
 
-    /** Returns a position that precedes all events that the store has accepted since it lost the checkpoint. */
+    /** Returns a position that precedes all events that the store has accepted since it lost the checkpoint, but not the start. */
     Version beforeLoss(Positions positions) {
-        return positions.before(checkpointMillis - Positions.DISORDER.toMillis());
+        HandlerStart limit = storedStart;
+        return positions.before(
+                checkpointMillis - Positions.DISORDER.toMillis(), event -> limit != null && limit.excludes(event));
     }
 
     @Override
     boolean isShared() {
         return true;
+    }
+
+    /** Every exception of the action counts. An outage of the event store fails the read before the next attempt instead. */
+    @Override
+    boolean isOutage(Throwable failure) {
+        return failure instanceof OutOfMemoryError;
     }
 
     @Override

@@ -17,12 +17,15 @@ import io.distsync.event.ProjectionStatus.State;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.lang.reflect.Proxy;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -154,6 +157,79 @@ class EventHandlerTest {
         unavailable = false;
         assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
         assertThat(handled).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void outageOfTheReceiverCountsAsFailure() {
+        Version end = book(1, 2, 3);
+        EventHandler handler =
+                define(fromBeginning().withRetryTime(Duration.ZERO).withFailurePolicy(FailurePolicy.PARK), event -> {
+                    if (event.number() == 1) {
+                        throw new IllegalStateException(new SQLTransientConnectionException("the receiver is down"));
+                    }
+                    if (event.number() == 2) {
+                        throw new BackendUnavailableException("the store of the receiver is down");
+                    }
+                });
+
+        assertThat(handler.start(elections).whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handler.status().active().parked()).hasSize(2);
+        assertThat(handled).containsExactly(3L);
+    }
+
+    @Test
+    void outageOfTheEventStoreSkipsNoEvent() {
+        Version end = book(1);
+        AtomicBoolean first = new AtomicBoolean(true);
+        EventHandler handler =
+                define(fromBeginning().withRetryTime(Duration.ZERO).withFailurePolicy(FailurePolicy.SKIP), event -> {
+                    if (first.getAndSet(false)) {
+                        unavailable = true;
+                    }
+                    store.version("a");
+                });
+
+        handler.start(elections);
+
+        await().atMost(BOUND).until(() -> handler.status().state() == State.RETRYING);
+        unavailable = false;
+        assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handled).containsExactly(1L);
+    }
+
+    @Test
+    void acceptedLossReturnsToTheStartOfTheClusterAndNoFurther() {
+        book(1);
+        define(fromNow(), event -> {}).close();
+        Version lost = EventTestBase.inOtherHistory(book(2));
+        changeRecord(record ->
+                record.with(record.report().with(record.report().active().at(lost))));
+
+        assertThat(handledAfterAcceptedLoss()).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void acceptedLossMissesNoEventThatReusesTheRevisionOfALostStart() {
+        book(1);
+        long startMillis = TimeSource.system().epochMillis();
+        jumpedMillis.addAndGet(1_000);
+        Version lost = EventTestBase.inOtherHistory(book(2));
+        define(fromNow(), event -> {}).close();
+        changeRecord(record -> record.startingAt(lost, startMillis));
+
+        assertThat(handledAfterAcceptedLoss()).containsExactly(2L, 3L);
+    }
+
+    private void changeRecord(UnaryOperator<ProjectionRecord> change) {
+        ProjectionRegistry.records(service, "accounts").update(ProjectionDefinition.handlerKey("mail"), change);
+    }
+
+    private List<Long> handledAfterAcceptedLoss() {
+        EventHandler handler = define(fromNow(), event -> {}).start(elections);
+        await().atMost(BOUND).until(() -> handler.status().state() == State.FAILED);
+        handler.resumeAcceptingLoss();
+        assertThat(handler.whenProcessed(book(3))).succeedsWithin(BOUND);
+        return handled;
     }
 
     @Test

@@ -2,25 +2,35 @@ package io.distsync.backend.faults;
 
 import static io.distsync.event.Accounts.fill;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.election.SyncElections;
 import io.distsync.event.Accounts;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.EventHandler;
+import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
+import io.distsync.event.Expected;
 import io.distsync.event.HandlerCheckpoints;
+import io.distsync.event.ProjectionStatus.State;
+import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Kills the processes that own an event handler. */
+/** Kills the processes that own an event handler, and the server that stores its events. */
 @ServerTest
 @FullBuildTest
 @Timeout(240)
@@ -65,6 +75,48 @@ class EventHandlerFaultsTest {
                     .hasSizeGreaterThanOrEqualTo(3)
                     .isSorted();
         }
+    }
+
+    @Test
+    @DisplayName("V11: an owner that outlasts the loss of handled events stops, and resumes no earlier than its start")
+    void restartFromSnapshot() {
+        List<Long> handled = new CopyOnWriteArrayList<>();
+        try (RedisServer redis = RedisServer.start(Durability.NONE);
+                SyncBackend backend = Store.open(List.of(String.valueOf(redis.port())));
+                SyncService service =
+                        SyncService.builder(backend).timeout(BOUND).build();
+                SyncBackend local = LocalSyncBackend.create(); // The term outlasts the restart.
+                SyncService electing = SyncService.using(local);
+                SyncElections elections = SyncElections.using(electing);
+                EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES)) {
+            book(store, 1);
+            EventHandler handler = store.handler(
+                            "mail",
+                            EventHandlerOptions.fromNow(),
+                            (event, token) -> handled.add(event.data().amount()))
+                    .start(elections);
+            assertThat(handler.whenProcessed(book(store, 2))).succeedsWithin(BOUND);
+            redis.call("SAVE");
+            Version lost = book(store, 3);
+            await().atMost(BOUND)
+                    .until(() -> HandlerCheckpoints.stored(service, "accounts", "mail")
+                            .equals(lost));
+
+            redis.kill();
+            redis.start();
+
+            await().atMost(BOUND).ignoreExceptions().until(() -> store.version("a") == 2);
+            Version end = book(store, 4);
+            await().atMost(BOUND).until(() -> handler.status().state() == State.FAILED);
+            assertThat(handled).containsExactly(2L, 3L);
+            handler.resumeAcceptingLoss();
+            assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
+            assertThat(handled).containsExactly(2L, 3L, 2L, 4L);
+        }
+    }
+
+    private static Version book(EventStore<Event> store, long amount) {
+        return store.append("a", Expected.any(), Accounts.booked(amount)).position();
     }
 
     /** Returns the number of the event at the stored checkpoint. */
