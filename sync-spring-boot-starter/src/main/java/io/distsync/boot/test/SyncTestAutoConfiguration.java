@@ -4,8 +4,8 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncServiceCustomizer;
-import io.distsync.boot.internal.JobsCustomizer;
 import io.distsync.boot.internal.StoreResetListener;
+import io.distsync.boot.internal.TestClockCustomizer;
 import io.distsync.job.SyncJobs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -48,7 +48,7 @@ public final class SyncTestAutoConfiguration {
         private final TestClock clock = new TestClock();
 
         @Bean
-        JobsCustomizer syncTestJobClock() {
+        TestClockCustomizer syncTestJobClock() {
             return builder -> builder.clock(clock);
         }
 

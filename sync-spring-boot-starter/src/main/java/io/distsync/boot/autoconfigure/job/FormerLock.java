@@ -21,8 +21,9 @@ import org.springframework.util.ClassUtils;
  * The lock that a job's method shares with nodes that still call it through {@code @Scheduled}.
  *
  * @param minimumHold the time for which the lock stays busy after it was acquired
+ * @param outlastsTestClock whether the job follows the clock of a test, but its minimum hold follows the real time
  */
-record FormerLock(Duration minimumHold) {
+record FormerLock(Duration minimumHold, boolean outlastsTestClock) {
 
     /** The reason with which a run is skipped. A later run recognizes by this text that the run did not hold the lock. */
     static final String BUSY = "another node holds the lock of the method";
@@ -31,11 +32,14 @@ record FormerLock(Duration minimumHold) {
 
     private static final String ENABLE_SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock";
 
+    private static final String LOCK_PROVIDER = "net.javacrumbs.shedlock.core.LockProvider";
+
     /** The lock can follow another clock than the history, so its minimum hold counts as a tenth longer, up to this limit. */
     private static final Duration MAX_MARGIN = Duration.ofSeconds(5);
 
-    /** Returns the lock of the method, if it has one. */
-    static Optional<FormerLock> of(JobMethod method, JobAttributes attributes, ListableBeanFactory beans) {
+    /** Returns the lock of the method, if it has one. Under a test clock, the locks of this library ignore the job's own hold. */
+    static Optional<FormerLock> of(
+            JobMethod method, JobAttributes attributes, ListableBeanFactory beans, boolean testClock) {
         MergedAnnotations annotations = method.annotations();
         Stream<String> own = annotations.stream(SyncLocked.class).map(lock -> lock.getString("atLeastFor"));
         Stream<String> shedLock = annotations.stream(SCHEDULER_LOCK)
@@ -48,7 +52,17 @@ record FormerLock(Duration minimumHold) {
                         value,
                         text -> text.isBlank() ? Duration.ZERO : DurationStyle.detectAndParse(text)))
                 .max(Comparator.naturalOrder())
-                .map(FormerLock::new);
+                .map(hold -> testClock
+                        ? new FormerLock(Duration.ZERO, !hold.isZero() && usesForeignProvider(annotations, beans))
+                        : new FormerLock(hold, false));
+    }
+
+    private static boolean usesForeignProvider(MergedAnnotations annotations, ListableBeanFactory beans) {
+        return annotations.stream(SCHEDULER_LOCK)
+                .map(lock -> ClassUtils.resolveClassName(
+                        LOCK_PROVIDER, lock.getType().getClassLoader()))
+                .flatMap(type -> Arrays.stream(beans.getBeanNamesForType(type)))
+                .anyMatch(name -> !name.equals("syncLockProvider"));
     }
 
     private static String defaultOfShedLock(MergedAnnotation<?> lock, ListableBeanFactory beans) {

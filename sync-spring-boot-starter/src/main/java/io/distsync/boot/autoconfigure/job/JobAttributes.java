@@ -5,11 +5,13 @@ import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Objects;
+import java.util.TimeZone;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -80,7 +82,7 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
     private JobSchedule cron(String expression) {
         ZoneId declared = read("zone", job.zone(), String::isBlank)
                 ? defaults.properties().zone()
-                : read("zone", job.zone(), text -> ZoneId.of(text.strip()));
+                : read("zone", job.zone(), text -> zone(text.strip()));
         ZoneId zone = Objects.requireNonNullElse(declared, defaults.jvmZone());
         Instant now = Instant.now();
         CronSchedule cron = read("cron", expression, text -> {
@@ -100,6 +102,19 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
                     "Add zone = \"" + zone + "\" to the annotation, or set sync.jobs.zone=" + zone + " on all nodes.");
         }
         return new CronSchedule(expression, ZoneOffset.UTC).toSchedule();
+    }
+
+    /** Also accepts the names of {@link TimeZone}, such as {@code PST}, as {@code @Scheduled} does. */
+    private static ZoneId zone(String name) {
+        try {
+            return ZoneId.of(name);
+        } catch (DateTimeException e) {
+            TimeZone legacy = TimeZone.getTimeZone(name);
+            if (legacy.getID().equals("GMT")) { // TimeZone returns GMT for an unknown name.
+                throw e;
+            }
+            return legacy.toZoneId();
+        }
     }
 
     JobOptions options() {

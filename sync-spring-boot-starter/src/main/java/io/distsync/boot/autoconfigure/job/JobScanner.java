@@ -4,6 +4,7 @@ import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.TestClockCustomizer;
 import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
@@ -12,63 +13,91 @@ import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
 import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 
-/** Validates and schedules the {@link SyncJob} methods of the context after all singletons are created. */
+/**
+ * Validates and schedules the {@link SyncJob} methods of the context after all singletons are created. A method that the declared
+ * type of a lazy bean does not show is scheduled when the bean is created, as with {@code @Scheduled}.
+ */
 final class JobScanner implements SmartInitializingSingleton, DisposableBean {
 
     private final ConfigurableListableBeanFactory beans;
     private final SyncJobs jobs;
     private final JobAttributes.Defaults defaults;
-    private final Map<String, JobMethod> methods = new HashMap<>();
-    private final Set<String> declaredNames = new HashSet<>();
+    private final CreatedJobs created;
+    private final Map<String, JobMethod> methods = new ConcurrentHashMap<>();
+    private final Map<Place, String> declaredNames = new ConcurrentHashMap<>();
     private volatile boolean scanned;
-    private volatile @Nullable ForeignRuns foreignRuns;
+    private @Nullable ForeignRuns foreignRuns;
 
-    JobScanner(ConfigurableListableBeanFactory beans, SyncJobs jobs, JobAttributes.Defaults defaults) {
+    /** Identifies a method of a bean, whether the declared type or the class of the bean has shown it. */
+    private record Place(String beanName, String method, List<Class<?>> parameters) {}
+
+    JobScanner(
+            ConfigurableListableBeanFactory beans,
+            SyncJobs jobs,
+            JobAttributes.Defaults defaults,
+            CreatedJobs created) {
         this.beans = beans;
         this.jobs = jobs;
         this.defaults = defaults;
+        this.created = created;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        BeanMethods.forEach(beans, SyncJob.class, (beanName, type, method, annotation) -> {
-            declaredNames.add(annotation.name());
+        BeanMethods.forEach(beans, SyncJob.class, this::addOnce);
+        scanned = true;
+        created.reportTo(this::addCreated);
+    }
+
+    private void addCreated(String beanName, Class<?> type, Method method, SyncJob annotation) {
+        if (beans.containsBean(beanName) && !FactoryBean.class.isAssignableFrom(type)) {
+            addOnce(beanName, type, method, annotation);
+        }
+        if (!declaredNames.containsValue(annotation.name())) {
+            throw InterceptedMethod.of(SyncJob.class, method, type)
+                    .invalid(
+                            "is not scheduled, because its object is no bean, or its bean's declared type has another job.",
+                            "Declare the object as a bean with its own class.");
+        }
+    }
+
+    private void addOnce(String beanName, Class<?> type, Method method, SyncJob annotation) {
+        Place place = new Place(beanName, method.getName(), List.of(method.getParameterTypes()));
+        if (declaredNames.putIfAbsent(place, annotation.name()) != null) {
+            return;
+        }
+        try {
             InterceptedMethod described = InterceptedMethod.of(SyncJob.class, method, type);
             add(
                     new JobMethod(beanName, type, method, described),
                     new JobAttributes(described, annotation, new EmbeddedValueResolver(beans), defaults));
-        });
-        scanned = true;
-        SyncJobsProperties properties = defaults.properties();
-        if (!methods.isEmpty() && properties.enabled() && properties.namespace() == null && defaults.clustered()) {
-            foreignRuns =
-                    new ForeignRuns(jobs, beans.getBean(Environment.class), Scheduler.threaded("distsync-jobs-check"));
+        } catch (RuntimeException e) { // The next creation of the bean must fail too.
+            declaredNames.remove(place);
+            throw e;
         }
     }
 
-    /** Rejects a job that appears only after the scan, because it would never run. */
-    void requireScanned(InterceptedMethod method, SyncJob annotation) {
-        if (scanned && !declaredNames.contains(annotation.name())) {
-            throw method.invalid(
-                    "is not scheduled, because the declared type of its bean did not show it at startup.",
-                    "Declare the bean with its own class, or as a singleton that is not lazy.");
+    private synchronized void watchForeignRuns(Environment environment) {
+        if (foreignRuns == null && defaults.properties().namespace() == null && defaults.clustered()) {
+            foreignRuns = new ForeignRuns(jobs, environment, Scheduler.threaded("distsync-jobs-check"));
         }
     }
 
     @Override
-    public void destroy() {
+    public synchronized void destroy() {
         if (foreignRuns != null) {
             foreignRuns.close();
         }
@@ -86,15 +115,19 @@ final class JobScanner implements SmartInitializingSingleton, DisposableBean {
         if (!defaults.properties().enabled()) {
             return;
         }
-        if (beans.isSingleton(method.beanName())) { // A lazy bean must fail now, instead of at its first run.
+        // A lazy bean must fail at startup, instead of at its first run. After the scan, the bean may still be in
+        // creation.
+        if (!scanned && beans.isSingleton(method.beanName())) {
             method.checkProxy(beans.getBean(method.beanName()));
         }
+        boolean testClock = beans.getBeanNamesForType(TestClockCustomizer.class).length > 0;
         JobTask task = new MethodTask(
                 method,
                 beans,
                 jobs,
                 beans.getBeanProvider(JobTransactions.class).getIfAvailable(),
-                FormerLock.of(method, attributes, beans).orElse(null));
+                FormerLock.of(method, attributes, beans, testClock).orElse(null),
+                testClock);
         try {
             if (group == null) {
                 jobs.schedule(name, schedule, options, task);
@@ -104,11 +137,14 @@ final class JobScanner implements SmartInitializingSingleton, DisposableBean {
         } catch (IllegalArgumentException e) {
             throw method.described().invalid("cannot be scheduled: " + e.getMessage(), "Give each job its own name.");
         }
+        watchForeignRuns(beans.getBean(Environment.class));
     }
 
     private void requireUnique(String name, JobMethod method) {
         JobMethod other = methods.putIfAbsent(name, method);
-        if (other != null) {
+        if (other != null
+                && !(other.beanName().equals(method.beanName())
+                        && other.method().equals(method.method()))) {
             throw method.described()
                     .invalid(
                             "of bean '" + method.beanName() + "' has the name '" + Text.quote(name) + "', as does "

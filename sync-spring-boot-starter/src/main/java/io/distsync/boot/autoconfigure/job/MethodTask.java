@@ -22,7 +22,8 @@ record MethodTask(
         BeanFactory beans,
         SyncJobs jobs,
         @Nullable JobTransactions transactions,
-        @Nullable FormerLock lock)
+        @Nullable FormerLock lock,
+        boolean testClock)
         implements JobTask {
 
     private static final Logger log = LoggerFactory.getLogger(MethodTask.class);
@@ -45,7 +46,7 @@ record MethodTask(
     /** Returns whether the call has reached the body. */
     private boolean call(JobRun run, Object bean) throws Exception {
         BodyTransaction transaction = new BodyTransaction(run, transactions);
-        JobCall call = new JobCall(run, method.method(), transaction);
+        JobCall call = new JobCall(run, method.method(), transaction, testClock);
         try {
             call.invoke(bean);
         } catch (LockNotAcquiredException e) {
@@ -68,6 +69,12 @@ record MethodTask(
         Duration calledAfter = Duration.ZERO;
         Optional<Duration> ownHold = Optional.empty();
         for (long pause = FIRST_PAUSE_MILLIS; !call(run, bean); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+            if (former.outlastsTestClock()) {
+                throw new IllegalStateException(
+                        "the lock of " + method.described().place()
+                                + " is busy, and the application's LockProvider does not follow the clock of the test;"
+                                + " set lockAtLeastFor to 0 in tests, for example with a placeholder, or omit that provider");
+            }
             if (skippable) {
                 ownHold = ownHold.or(() -> ownHold(run, former));
                 if (ownHold.isPresent() && calledAfter.compareTo(ownHold.get()) >= 0) {

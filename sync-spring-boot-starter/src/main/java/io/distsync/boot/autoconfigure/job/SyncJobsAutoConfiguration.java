@@ -71,22 +71,24 @@ public final class SyncJobsAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             SyncJobs syncJobs,
             SyncJobsProperties properties,
-            ActiveService active) {
+            ActiveService active,
+            CreatedJobs created) {
         boolean clustered = !active.service().status().backend().name().equals("local");
         return new JobScanner(
-                beans, syncJobs, new JobAttributes.Defaults(properties, ZoneId.systemDefault(), clustered));
+                beans, syncJobs, new JobAttributes.Defaults(properties, ZoneId.systemDefault(), clustered), created);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncJobPostProcessor(
-            ConfigurableListableBeanFactory beans, Environment environment) {
-        AnnotatedMethods<SyncJob, SyncJob> methods = new AnnotatedMethods<>(SyncJob.class, (described, method, job) -> {
-            if (beans.getSingleton("syncJobScanner") instanceof JobScanner scanner) {
-                scanner.requireScanned(described, job);
-            }
-            return job;
-        });
+    static CreatedJobs syncCreatedJobs() {
+        return new CreatedJobs();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotatedMethodPostProcessor syncJobPostProcessor(Environment environment) {
+        AnnotatedMethods<SyncJob, SyncJob> methods =
+                new AnnotatedMethods<>(SyncJob.class, (described, method, job) -> job);
         AnnotatedMethodPostProcessor processor = new AnnotatedMethodPostProcessor(
                 methods, new BodyInterceptor(), Ordered.LOWEST_PRECEDENCE, environment);
         processor.setBeforeExistingAdvisors(false);

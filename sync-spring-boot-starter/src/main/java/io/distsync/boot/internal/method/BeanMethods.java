@@ -2,6 +2,7 @@ package io.distsync.boot.internal.method;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -31,13 +32,20 @@ public final class BeanMethods {
         for (String beanName : beans.getBeanNamesForType(Object.class)) {
             // A scoped target is scanned through its proxy, which is a separate bean.
             Class<?> type = ScopedProxyUtils.isScopedTarget(beanName) ? null : targetClass(beans, beanName);
-            if (type != null && AnnotationUtils.isCandidateClass(type, annotation)) {
-                MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<A>)
-                                method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
+            if (type != null) {
+                of(type, annotation)
                         .forEach((method, found) ->
                                 visitor.visit(beanName, ClassUtils.getUserClass(type), method, found));
             }
         }
+    }
+
+    /** Returns the methods of a class that have the annotation directly, as a meta-annotation or by inheritance. */
+    public static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
+        return AnnotationUtils.isCandidateClass(type, annotation)
+                ? MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<A>)
+                        method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
+                : Map.of();
     }
 
     private static @Nullable Class<?> targetClass(ConfigurableListableBeanFactory beans, String beanName) {

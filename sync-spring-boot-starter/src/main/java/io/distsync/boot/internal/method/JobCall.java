@@ -23,6 +23,7 @@ public final class JobCall {
     private final JobRun run;
     private final Method method;
     private final MethodInterceptor aroundBody;
+    private final boolean testClock;
     private boolean entered;
     private boolean inBody;
     private @Nullable Throwable failure;
@@ -30,16 +31,24 @@ public final class JobCall {
     /**
      * @param method the method of the bean's class
      * @param aroundBody runs inside all advice of the method
+     * @param testClock whether the job follows the clock of a test
      */
-    public JobCall(JobRun run, Method method, MethodInterceptor aroundBody) {
+    public JobCall(JobRun run, Method method, MethodInterceptor aroundBody, boolean testClock) {
         this.run = run;
         this.method = method;
         this.aroundBody = aroundBody;
+        this.testClock = testClock;
     }
 
     /** Returns whether the current thread runs the method of a job. */
     public static boolean isActive() {
         return CURRENT.get() != null;
+    }
+
+    /** Returns whether the current thread runs the advice of a job that follows the clock of a test. */
+    public static boolean isInAdviceUnderTestClock() {
+        JobCall call = CURRENT.get();
+        return call != null && call.testClock && !call.inBody;
     }
 
     /** Returns the shard of the run, if a job has made this invocation. */

@@ -47,6 +47,7 @@ class InvalidJobTest {
             cron=0 0 * * *           | zone=             | must consist of 6 fields
             cron=0 0 0 30 2 *        | zone=             | no date matches it
             cron=@daily              | zone=Europe/Bonn  | Unknown time-zone ID: Europe/Bonn
+            cron=@daily              | zone=GMT+25       | has zone
             cron=@daily              | rate=1s           | has 2 schedules
             cron=                    | initial=1s        | has 0 schedules
             cron=@daily              | initial=1s        | has an initial delay and a cron expression
@@ -136,13 +137,13 @@ class InvalidJobTest {
                 .hasStackTraceContaining(problem);
     }
 
-    @Test
-    void jobThatTheDeclaredTypeHidesIsRefusedWhenItAppears() {
-        var context = applications.start(
-                it -> it.registerBean("hidden", Object.class, Configured::new, bean -> bean.setLazyInit(true)));
+    @ParameterizedTest
+    @CsvSource({"EST, 05:00", "PST, 08:00", "IST, 18:30", "GMT+5:30, 18:30", "UTC+2, 22:00"})
+    void zoneMayHaveAnyNameThatScheduledAccepts(String zone, String midnightInUtc) {
+        var jobs = JobApplications.jobs(applications.start(Configured.class, "cron=@daily", "zone=" + zone));
+        jobs.whenIdle().join();
 
-        assertThatThrownBy(() -> context.getBean("hidden"))
-                .hasMessageContainingAll("Configured.run()", "is not scheduled");
+        assertThat(jobs.status().get(0).nextDue()).isEqualTo("2030-01-01T" + midnightInUtc + ":00Z");
     }
 
     @Test
