@@ -39,6 +39,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The rules for appends and commands with a fence. */
+@SuppressWarnings("FutureReturnValueIgnored") // Backlog.commit awaits every append
 abstract class FencedAppendConformance extends EventTestBase {
 
     private static final FencingToken FIRST = new FencingToken(1, 1);
