@@ -156,6 +156,12 @@ final class Database {
 
     /** Returns the exception for a call that had no effect. */
     static NotAppliedException notApplied(String action, Dialect dialect, SQLException error) {
+        if (dialect.evictions().wasAborted(error)) {
+            return new RejectedException(
+                    "an earlier statement has aborted the transaction, so " + action
+                            + " failed; do not catch the exception of a statement without rolling back to a savepoint",
+                    error);
+        }
         Dialect.ErrorKind kind = dialect.classify(error);
         if (kind == Dialect.ErrorKind.LOCKED) {
             NotAppliedException busy =

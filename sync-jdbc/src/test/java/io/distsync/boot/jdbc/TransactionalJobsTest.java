@@ -267,6 +267,9 @@ class TransactionalJobsTest {
         });
 
         assertThat(List.of(marked.outcome(), aborted.outcome())).containsOnly(FAILED);
+        assertThat(aborted.detail())
+                .contains("an earlier statement has aborted the transaction")
+                .doesNotContain("Unavailable");
         assertThat(rows()).isZero();
     }
 
