@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -99,7 +100,7 @@ class JobRuleTest {
         }
     }
 
-    private static JobSchedule calendar(TreeSet<Long> dues) {
+    private static JobSchedule calendar(NavigableSet<Long> dues) {
         return JobSchedule.of("calendar", time -> {
             Long next = dues.higher(time.toEpochMilli());
             return next == null ? null : Instant.ofEpochMilli(next);

@@ -244,7 +244,9 @@ class JobScenariosTest {
         List<String> turns = List.of("a", "b", "a", "c", "b", "c", "a");
 
         for (String turn : turns) {
-            world.nodes.forEach(node -> node.jobs.stop());
+            world.nodes.forEach(node -> {
+                var unused = node.jobs.stop();
+            });
             world.node(turn).jobs.start();
             int before = job.history.size();
             world.runUntil(() -> job.history.size() > before, 60_000);

@@ -109,7 +109,9 @@ final class SimulatedLink extends DelegatingBackend {
             } else if (strikes(Fault.LOST_REQUESTS)) {
                 timeOut(reply);
                 if (world.random.nextInt(3) == 0) { // The request arrives after its sender has given up.
-                    world.after(world.between(1_000, 8_000), request::get);
+                    world.after(world.between(1_000, 8_000), () -> {
+                        var unused = request.get();
+                    });
                 }
             } else {
                 world.after(latency(), () -> serve(request, reply));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
 import io.distsync.boot.autoconfigure.shard.SyncShardsProperties;
+import io.distsync.event.SqlReadModel;
 import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
@@ -61,7 +62,7 @@ class OperatorDocumentsTest {
         DeclaredLogEvent.all().stream().map(DeclaredLogEvent::id).forEach(known::add);
         String schema = Repository.files("sync-jdbc/src/main", ".sql").stream()
                 .map(Repository::read)
-                .collect(Collectors.joining());
+                .collect(Collectors.joining("", SqlReadModel.SCHEMA, ""));
         Map<String, String> meters = meters();
         List<String> missing = new ArrayList<>();
         int[] seen = new int[1];
