@@ -459,7 +459,8 @@ public final class EventStore<E> implements AutoCloseable {
      * @return false if the stream does not exist or was already deleted
      * @throws WrongVersionException if the stream does not meet the expectation
      * @throws StaleTokenException if the stream has events to delete, and the expectation has a fence that is stale
-     * @throws RejectedException if a projection or an event handler has not yet received the last event of the stream
+     * @throws RejectedException if a projection or an event handler has not yet received the last event of the stream,
+     *     or has parked one of its events
      */
     public boolean deleteStream(String stream, Expected expected) {
         return new StreamDeleter(log.topic(), projections, ArgumentChecks.stream(stream))

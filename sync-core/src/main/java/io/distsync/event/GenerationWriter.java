@@ -270,7 +270,7 @@ final class GenerationWriter<E> {
             return;
         }
         save(next);
-        logOmitted(event, policy, failure);
+        logOmitted(event.toString(), policy, failure);
         apply(List.of(), checkpoint.at(event.position()));
     }
 
@@ -294,9 +294,13 @@ final class GenerationWriter<E> {
         for (FailedEvent parked : progress.parked()) {
             List<StoredEvent> found =
                     new Receipt(parked.number(), 1).read(definition.events().map(), parked.stream());
-            if (found.isEmpty() || !found.get(0).position().equals(parked.position())) {
-                // A failover has lost the event, and another event may have its number.
-                save(progress.withoutParked(parked::equals));
+            // If a failover has lost the event, another event may have its number.
+            if (found.isEmpty()
+                    || !found.get(0).position().equals(parked.position())
+                    || !found.get(0).isLive()) {
+                save(progress.skippingParked(parked));
+                logOmitted(
+                        "the parked " + Progress.name(parked) + ", which was erased or lost", FailurePolicy.SKIP, null);
                 continue;
             }
             if (isUnprocessed(found.get(0))) {
@@ -307,7 +311,7 @@ final class GenerationWriter<E> {
                     || checkpoint.retriedRevision() == parked.position().revision()) {
                 save(progress.withoutParked(parked::equals));
             } else {
-                logOmitted(found.get(0), FailurePolicy.PARK, failure);
+                logOmitted(Progress.name(parked), FailurePolicy.PARK, failure);
             }
         }
     }
@@ -322,7 +326,7 @@ final class GenerationWriter<E> {
         save(halted);
     }
 
-    private void logOmitted(StoredEvent event, FailurePolicy policy, Throwable cause) {
+    private void logOmitted(String event, FailurePolicy policy, @Nullable Throwable cause) {
         LogEvent.PROJECTION_EVENT_OMITTED
                 .on(log)
                 .setCause(cause)

@@ -155,6 +155,11 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     @Override
+    String identity() {
+        return "map read model '" + name + "'";
+    }
+
+    @Override
     void takeOver(FencingToken token) {
         commit(token, commit -> {});
     }

@@ -69,6 +69,12 @@ record Progress(
                 lastSkipped);
     }
 
+    /** Counts a parked event as skipped. */
+    Progress skippingParked(FailedEvent event) {
+        return new Progress(generation, position, gone, failed, parked, skipped + 1, lastSkipped)
+                .withoutParked(event::equals);
+    }
+
     /** Returns whether the event was already skipped or parked, although the checkpoint has not passed it. */
     boolean omits(Version event) {
         return event.equals(lastSkipped)
@@ -94,7 +100,7 @@ record Progress(
         return failed == null
                 ? "checkpoint " + position
                         + " is gone, because the store has lost or trimmed events; rebuild a projection, or send resume-accepting-loss to an event handler"
-                : describe(failed) + "; resume the projection or skip the event";
+                : describe(failed) + "; send resume to try the event again, or skip to omit it";
     }
 
     /** Describes the retries of the failed event. The text is stored, and marks this generation as not halted. */
@@ -103,8 +109,11 @@ record Progress(
     }
 
     private static String describe(FailedEvent event) {
-        return "event " + event.number() + " of stream '" + Text.quote(event.stream()) + "' failed with "
-                + event.exception();
+        return name(event) + " failed with " + event.exception();
+    }
+
+    static String name(FailedEvent event) {
+        return "event " + event.number() + " of stream '" + Text.quote(event.stream()) + "'";
     }
 
     ProjectionStatus.Generation status(long lastRevision) {

@@ -94,14 +94,25 @@ public final class Projection implements EventConsumer {
         boolean runs = started && !closed && (views.isEmpty() ? run != null : owner != null);
         long lastRevision = definition.events().watch().totals().lastRevision();
         Progress rebuild = record.rebuild();
+        String conflict = conflictWith(record, runs);
+        ProjectionStatus.State state = runs ? record.state() : ProjectionStatus.State.WAITING;
         return new ProjectionStatus(
                 definition.events().name(),
                 name(),
-                runs ? record.state() : ProjectionStatus.State.WAITING,
+                conflict == null ? state : ProjectionStatus.State.FAILED,
                 owner,
-                record.problemFor(definition.version()),
+                conflict == null ? record.problemFor(definition.version()) : conflict,
                 record.report().active().status(lastRevision),
                 rebuild == null ? null : rebuild.status(lastRevision));
+    }
+
+    /** Returns the reason why this node's read model receives no events, if the projection has built another. */
+    private @Nullable String conflictWith(ProjectionRecord record, boolean runs) {
+        String identity = definition.model().identity();
+        ModelBinding binding = record.binding();
+        return runs && identity != null && binding != null && binding.excludes(identity)
+                ? binding.problemFor(identity)
+                : null;
     }
 
     /**
@@ -185,7 +196,10 @@ public final class Projection implements EventConsumer {
         control.command(commands -> commands.skip(failed.position()));
     }
 
-    /** Applies the parked events to the active generation, after the newer events. An event that fails again stays parked. */
+    /**
+     * Applies the parked events to the active generation, after the newer events. An event that fails again stays parked,
+     * and an event that was erased or lost counts as skipped.
+     */
     @Override
     public void retryParked() {
         control.command(ProjectionRecord.Commands::retryParked);

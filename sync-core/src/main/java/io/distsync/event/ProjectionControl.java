@@ -150,7 +150,9 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private ProjectionRecord takeOverShared(FencingToken token) {
         while (true) {
             ProjectionRecord record = updateAsOwner(
-                    token.version(), stored -> stored.with(stored.report().withToken(token.version())));
+                    token.version(),
+                    stored -> stored.with(stored.report().withToken(token.version()))
+                            .writing(definition.model().identity()));
             if (!(definition.model() instanceof SideEffects<?> effects)) {
                 return record;
             }
@@ -229,7 +231,10 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     }
 
     private void completeIfProcessed(Waiter waiter) {
-        if (!waiter.position().isNewerThan(current().report().active().position()) && waiters.remove(waiter)) {
+        ProjectionRecord record = current();
+        if (!waiter.position().isNewerThan(record.report().active().position())
+                && !record.excludes(definition.model().identity())
+                && waiters.remove(waiter)) {
             definition.events().topic().complete(() -> waiter.future().complete(null));
         }
     }

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shared record of a projection or an event handler. Any node changes the commands, and only the owner changes the
- * report. Release 7b9415ca knows only these two components, and keeps the others as unknown properties.
+ * report. Release 7b9415ca knows only these two components, and keeps the others as unknown properties. All transitions are in this
+ * class, because they depend on several components.
  *
  * @param version the version that has built the active generation, or {@code null} for version 1
  * @param checkpointMillis for an event handler, a time at which the store had the event at its checkpoint
  * @param start for an event handler, the start that the cluster has accepted
+ * @param binding the read model to which the report refers, if it is known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ProjectionRecord(
@@ -24,11 +26,13 @@ record ProjectionRecord(
         @Nullable Integer version,
         @Nullable Upgrade upgrade,
         @Nullable Long checkpointMillis,
-        @Nullable HandlerStart start) {
+        @Nullable HandlerStart start,
+        @Nullable ModelBinding binding) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
             new Commands(false, 1, false, false, 0, 0, List.of()),
             new Report(Version.ABSENT, Progress.start(0), null, 0, null),
+            null,
             null,
             null,
             null,
@@ -158,11 +162,11 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(Commands next) {
-        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start);
+        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start, binding);
     }
 
     ProjectionRecord with(Report next) {
-        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start);
+        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start, binding);
     }
 
     /** Returns the parts whose change makes the owner and the upgrader read the record again. */
@@ -194,11 +198,28 @@ record ProjectionRecord(
         Report first =
                 report.withGenerations(Progress.start(SideEffects.GENERATION).at(position), null);
         return new ProjectionRecord(
-                commands, first, version, upgrade, epochMillis, new HandlerStart(position, epochMillis));
+                commands, first, version, upgrade, epochMillis, new HandlerStart(position, epochMillis), binding);
     }
 
     ProjectionRecord withCheckpointMillis(long value) {
-        return new ProjectionRecord(commands, report, version, upgrade, value, start);
+        return new ProjectionRecord(commands, report, version, upgrade, value, start, binding);
+    }
+
+    // --- read models ------------------------------------------------------------------------------------------------
+
+    /** Returns whether the report is known to describe another read model. */
+    boolean excludes(@Nullable String identity) {
+        return identity != null && binding != null && binding.excludes(identity);
+    }
+
+    /** Names the read model of a new owner, which does not inherit the position of another read model. */
+    ProjectionRecord writing(@Nullable String identity) {
+        Report own = excludes(identity) ? report.with(report.active().at(Version.ABSENT)) : report;
+        return identity == null ? this : with(own).with(new ModelBinding(identity, true));
+    }
+
+    ProjectionRecord with(@Nullable ModelBinding next) {
+        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, next);
     }
 
     // --- versions ---------------------------------------------------------------------------------------------------
@@ -209,7 +230,8 @@ record ProjectionRecord(
     }
 
     ProjectionRecord withServing(int value) {
-        return new ProjectionRecord(commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start);
+        return new ProjectionRecord(
+                commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start, binding);
     }
 
     ProjectionRecord withUpgrade(UnaryOperator<Upgrade> change) {
@@ -217,7 +239,7 @@ record ProjectionRecord(
     }
 
     private ProjectionRecord replacingUpgrade(@Nullable Upgrade next) {
-        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start);
+        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start, binding);
     }
 
     private ProjectionRecord withNewUpgrade(int nodeVersion, long active, boolean acceptsLoss) {
@@ -322,6 +344,13 @@ record ProjectionRecord(
                 .anyMatch(each -> each.generation() > 0 && each.position().revision() < position.revision());
     }
 
+    Optional<ProjectionStatus.FailedEvent> firstParkedOf(String stream) {
+        return generations()
+                .flatMap(each -> each.parked().stream())
+                .filter(event -> event.stream().equals(stream))
+                .findFirst();
+    }
+
     /** Returns the state, provided that a node runs the projection. */
     ProjectionStatus.State state() {
         if (commands.stopped()) {
@@ -346,8 +375,10 @@ record ProjectionRecord(
     String problemFor(int nodeVersion) {
         return nodeVersion < serving() && report.active().gone()
                 ? "version " + serving()
-                        + " has built the active generation, and its owner cannot continue it; start a node"
-                        + " of that version, or rebuild the projection with the running code"
+                        + " has built the active generation, and the running version " + nodeVersion
+                        + " cannot continue it; start a node of version " + serving()
+                        + ", or rebuild the projection with the running code."
+                        + " If this projection never had that version, another projection writes its read model"
                 : problem();
     }
 

@@ -103,7 +103,10 @@ final class ProjectionRegistry {
         });
     }
 
-    /** Refuses to delete a stream whose last event, which typically removes its rows, a projection has yet to receive. */
+    /**
+     * Refuses to delete a stream if a projection has parked one of its events, or has yet to receive its last event, which
+     * typically removes its rows.
+     */
     void requireReceived(StoredEvent last) {
         if (last.isTrimmed()) {
             return;
@@ -117,6 +120,11 @@ final class ProjectionRegistry {
                 throw new RejectedException(ProjectionDefinition.describe(name) + " has not yet received " + last
                         + "; wait for its position with whenProcessed, and then delete the stream");
             }
+            record.firstParkedOf(last.stream()).ifPresent(parked -> {
+                throw new RejectedException(ProjectionDefinition.describe(name) + " has parked "
+                        + Progress.name(parked) + "; call retryParked, and then delete the stream."
+                        + " To give up the event, erase it before the retry");
+            });
         });
     }
 

@@ -32,7 +32,7 @@ public record ProjectionStatus(
         RETRYING,
         /** An operator has stopped the projection. */
         STOPPED,
-        /** An event has failed or a checkpoint is gone, in the active generation or in the rebuild. */
+        /** An event has failed, a checkpoint is gone, or the projection has built another read model than that of this node. */
         FAILED
     }
 

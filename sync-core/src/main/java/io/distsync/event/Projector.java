@@ -140,7 +140,9 @@ final class Projector<E> implements Runnable {
 
     /** Completes an upgrade, and restarts a rebuild that a lower version has begun. Returns false after a change. */
     private boolean settleVersions(ProjectionRecord record, long active) throws SQLException {
-        if (!model.isShared() || (definition.version() == 1 && record.serving() == 1 && record.upgrade() == null)) {
+        boolean unversioned = definition.version() == 1 && record.serving() == 1 && record.upgrade() == null;
+        if (!model.isShared()
+                || (unversioned && active == record.report().active().generation())) {
             return true;
         }
         storedReport = null; // The switch replaces the report, so an outage must not store this copy.
@@ -224,7 +226,7 @@ final class Projector<E> implements Runnable {
         if (retries == 0) {
             tenure.logRetry("it cannot continue", failure);
         }
-        Report retrying = report.withOutage(failure.getClass().getName());
+        Report retrying = report.withOutage(ReadModel.problemOf(failure));
         control.show(retrying);
         tryStore(retrying);
         tenure.backOff(retries++);

@@ -5,6 +5,7 @@ import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data that a projection derives from events. A read model stores its checkpoint atomically with its contents, so
@@ -17,6 +18,12 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
 
     /** Returns whether all nodes share the contents, so that only the elected owner may write. */
     abstract boolean isShared();
+
+    /** Returns the kind and the name of shared contents, or else {@code null}. The text is stored, so it must not change. */
+    @Nullable
+    String identity() {
+        return null;
+    }
 
     /** Records the token, so that the writes of earlier owners fail. */
     abstract void takeOver(FencingToken token) throws SQLException;
@@ -64,6 +71,23 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
     abstract void deleteBefore(FencingToken token, long generation, Runnable guard) throws SQLException;
 
     static NotAppliedException superseded(String name) {
-        return new NotAppliedException("read model '" + Text.quote(name) + "' has a newer owner or another checkpoint");
+        return new SupersededException(name);
+    }
+
+    /** Describes a failure for the status. The message of any other exception may contain the application's data. */
+    static String problemOf(Throwable failure) {
+        return failure instanceof SupersededException
+                ? String.valueOf(failure.getMessage())
+                : failure.getClass().getName();
+    }
+
+    private static final class SupersededException extends NotAppliedException {
+
+        private static final long serialVersionUID = 1L;
+
+        SupersededException(String name) {
+            super("read model '" + Text.quote(name) + "' has a newer owner or another checkpoint; if this persists,"
+                    + " another projection writes it, and each projection needs its own read model");
+        }
     }
 }

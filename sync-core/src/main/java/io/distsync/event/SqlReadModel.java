@@ -133,6 +133,11 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     }
 
     @Override
+    String identity() {
+        return "SQL read model '" + name + "'";
+    }
+
+    @Override
     void takeOver(FencingToken token) throws SQLException {
         String start = Checkpoint.START.text();
         transactions.run(connection -> {

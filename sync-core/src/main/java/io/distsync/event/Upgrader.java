@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
 import io.distsync.lease.FencingToken;
@@ -65,13 +66,36 @@ final class Upgrader<E> implements Runnable {
     }
 
     private void build() throws SQLException {
+        boolean started = control.current().report().active().generation() > 0;
         long active = model.activeGeneration();
+        requireSameModel(started && active == 0);
         int serving = active == 0 ? version : model.open(tenure.token(), active).version();
         // Only the owner lowers the version, because another node may have completed the upgrade since this read.
         ProjectionRecord record = control.update(stored ->
                 stored.withServing(Math.max(serving, stored.serving())).claimUpgrade(version, active));
         if (record.mayBuild(version) && catchUp(record)) {
             update(Upgrade::asReady);
+        }
+    }
+
+    /**
+     * Refuses an upgrade into another read model, because the older nodes would read theirs without further events.
+     *
+     * @param unbuilt whether this node's read model is empty, although an owner has reported a generation
+     */
+    private void requireSameModel(boolean unbuilt) {
+        String identity = Objects.requireNonNull(model.identity());
+        ModelBinding other = new ModelBinding(identity, false);
+        ModelBinding binding = control.update(stored -> {
+                    ModelBinding known = stored.binding();
+                    if (known != null && known.written()) {
+                        return stored;
+                    }
+                    return unbuilt ? stored.with(other) : stored.with(other.equals(known) ? null : known);
+                })
+                .binding();
+        if (binding != null && binding.excludes(identity)) {
+            throw new RejectedException(binding.problemFor(identity));
         }
     }
 
@@ -179,10 +203,9 @@ final class Upgrader<E> implements Runnable {
         }
         try {
             if (report == null) {
-                control.show(
-                        control.current().report().withOutage(failure.getClass().getName()));
+                control.show(control.current().report().withOutage(ReadModel.problemOf(failure)));
             } else {
-                store(report.withOutage(failure.getClass().getName()));
+                store(report.withOutage(ReadModel.problemOf(failure)));
             }
         } catch (RuntimeException e) {
             log.debug("Failed to report the outage of {}", tenure.definition(), e);

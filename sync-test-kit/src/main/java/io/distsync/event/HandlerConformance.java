@@ -235,6 +235,51 @@ abstract class HandlerConformance extends ProjectionTestBase {
     }
 
     @Test
+    @DisplayName("V11: a parked event prevents the deletion of its stream until it is handled")
+    void parkedEventPreventsDeletion() {
+        Node node = new Node();
+        node.book("a", POISON, 1);
+        EventHandler handler = start(node, fromBeginning().withFailurePolicy(FailurePolicy.PARK));
+        amountsAt(handler, node.book("b", 2));
+
+        assertThatThrownBy(() -> node.store.deleteStream("a", Expected.any()))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("event handler 'mail' has parked event 1 of stream 'a'");
+        assertThat(node.store.deleteStream("b", Expected.any())).isTrue();
+        repaired = true;
+        handler.retryParked();
+
+        eventually().until(() -> handler.status().active().parked().isEmpty());
+        assertThat(handler.status().active().skipped()).isZero();
+        assertThat(node.store.deleteStream("a", Expected.any())).isTrue();
+    }
+
+    @Test
+    @DisplayName("V11: a parked event that was erased counts as skipped")
+    void parkedEventErased() {
+        Node node = new Node();
+        EventHandler handler = start(node, fromBeginning().withFailurePolicy(FailurePolicy.PARK));
+        amountsAt(handler, node.book("a", POISON, 1));
+        node.store.erase("a", 1);
+
+        handler.retryParked();
+
+        eventually().until(() -> handler.status().active().parked().isEmpty());
+        assertThat(handler.status().active().skipped()).isEqualTo(1);
+    }
+
+    @Test
+    @DisplayName("V11: the problem of a failed handler names the commands, and no projection")
+    void problemOfHandler() {
+        Node node = new Node();
+        node.book("a", POISON);
+
+        assertThat(when(start(node, fromBeginning()), State.FAILED).problem())
+                .contains("resume", "skip")
+                .doesNotContain("projection");
+    }
+
+    @Test
     @DisplayName("V9: the rebuild of a projection with the same name on another node replays nothing")
     void sameName() {
         Node node = new Node();

@@ -8,12 +8,14 @@ import io.distsync.event.ProjectionStatus.State;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for versions of projections. Version 1 adds each amount once, version 2 ten times, and version 3 a hundred times. */
 abstract class ProjectionVersionConformance extends ProjectionTestBase {
@@ -124,7 +126,7 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
         upgraded.projection().close();
         Version end = oldNode.book("a", 2);
 
-        assertThat(old.when(State.FAILED).problem()).contains("version 2", "rebuild");
+        assertThat(old.when(State.FAILED).problem()).contains("version 2", "version 1", "rebuild");
         assertThat(old.sum()).isEqualTo(10);
         old.projection().rebuild();
         assertThat(old.sumAt(end)).isEqualTo(3);
@@ -263,6 +265,82 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
         database.execute(SqlReadModel.SCHEMA);
 
         assertThat(running.sumAt(node.book("a", 1))).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @DisplayName("V13: a higher version with another read model is refused, even if the owner has not named its own")
+    void renamedModelOfUpgrade(boolean named) {
+        Node node = new Node();
+        Running old = start(node, Kind.MAP, 1);
+        old.sumAt(node.book("a", 1));
+        if (!named) { // Release 7b9415ca stores only these two components.
+            ProjectionRegistry.records(node.service(), node.store.name())
+                    .update(
+                            "sum",
+                            stored -> ProjectionRecord.INITIAL
+                                    .with(stored.commands())
+                                    .with(stored.report()));
+        }
+
+        Running renamed = startWithOtherModel(new Node(), 2);
+
+        assertThat(renamed.when(State.FAILED).problem()).contains("rename both");
+        Version end = node.book("a", 2);
+        assertThat(old.sumAt(end)).isEqualTo(3);
+        awaitOwner(old, node);
+        renamed.when(status -> status.state() == State.FAILED);
+        assertThat(renamed.projection().whenProcessed(end)).isNotDone();
+        renamed.projection().close();
+        awaitSum(start(new Node(), Kind.MAP, 2), 30);
+    }
+
+    @Test
+    @DisplayName("V13: a node reports no progress while the owner writes another read model")
+    void renamedModelOfSameVersion() {
+        Node node = new Node();
+        Running old = start(node, Kind.MAP, 1);
+        Version end = node.book("a", 1);
+        old.sumAt(end);
+
+        Running renamed = startWithOtherModel(new Node(), 1);
+
+        assertThat(renamed.when(State.FAILED).problem()).contains("rename both");
+        CompletableFuture<Long> sum = renamed.projection().whenProcessed(end).thenApply(done -> renamed.sum());
+        old.projection().close();
+        assertThat(sum).succeedsWithin(BOUND).isEqualTo(1L);
+        renamed.when(State.RUNNING);
+    }
+
+    private Running startWithOtherModel(Node node, int version) {
+        MapReadModel<Accounts.Event, Long> other =
+                Accounts.sum(node.service(), nodes.unique("other"), Accounts.Event::amount);
+        ProjectionOptions options = ProjectionOptions.defaults().withVersion(version);
+        return new Running(
+                node.store.projection("sum", other, options).start(node.elections),
+                new Model(other, () -> other.get(Accounts.SUM).orElse(0L)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MAP", "SQL"})
+    @DisplayName("V13: the status names the cause if another projection has taken over the read model")
+    void renamedProjection(Kind kind) {
+        Node node = new Node();
+        Running old = start(node, kind, 1);
+        old.sumAt(node.book("a", 1));
+        Model same = model(node, kind, Accounts.Event::amount);
+        Projection renamed = node.store
+                .projection(
+                        "renamed", same.contents(), ProjectionOptions.defaults().withVersion(2))
+                .start(node.elections);
+        eventually().until(() -> same.contents().activeGeneration() > 1);
+
+        node.book("a", 2);
+
+        old.when(status -> String.valueOf(status.problem()).contains("another projection"));
+        renamed.close();
+        old.projection().close();
+        assertThat(start(node, kind, 1).when(State.FAILED).problem()).contains("another projection");
     }
 
     @Test
