@@ -10,9 +10,11 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,19 @@ class HostileJsonTest {
     @Timeout(30)
     void hostileJsonIsDecodedOrUndecodable(String json) {
         decodesOrIsUndecodable(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void nestingBeyondTheStackIsUndecodable() throws Exception {
+        byte[] json = "{\"children\":[".repeat(50_000).getBytes(StandardCharsets.UTF_8);
+        PayloadFormat<Object> format = Objects.requireNonNull(FORMATS.get(Tree.class));
+        assertThat(catchThrowable(() -> format.decode(Arrays.copyOf(json, 40)))) // loads the classes on a large stack
+                .isExactlyInstanceOf(UndecodableStateException.class);
+        FutureTask<Throwable> decoding = new FutureTask<>(() -> catchThrowable(() -> format.decode(json)));
+
+        new Thread(null, decoding, "small-stack", 160 * 1024).start();
+
+        assertThat(decoding.get()).isExactlyInstanceOf(UndecodableStateException.class);
     }
 
     @Test

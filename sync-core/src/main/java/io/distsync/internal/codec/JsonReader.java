@@ -49,6 +49,15 @@ final class JsonReader<T> {
      * @throws UndecodableStateException if no form fits
      */
     Reading<T> read(byte[] bytes, Supplier<? extends @Nullable T> initial) {
+        try {
+            return readBestForm(bytes, initial);
+        } catch (StackOverflowError e) { // The nesting that the parser allows can exceed the stack of this thread.
+            throw new UndecodableStateException("the stored " + bytes.length + " bytes are nested too deeply for "
+                    + type.toCanonical() + " on the stack of this thread");
+        }
+    }
+
+    private Reading<T> readBestForm(byte[] bytes, Supplier<? extends @Nullable T> initial) {
         long before = plain.differences();
         try {
             T value = plain.read(bytes);
