@@ -20,6 +20,7 @@ final class Recovery {
      * @throws DamageException if the member may have lost something that it acknowledged
      */
     static void run(MemberDirectory directory, Path storage, Settings settings) throws IOException {
+        new VoteFile(storage).verify();
         long snapshotIndex = new SnapshotFiles(storage).recover();
         LogFiles files = new LogFiles(storage);
         List<LogEntryProto> configurations;

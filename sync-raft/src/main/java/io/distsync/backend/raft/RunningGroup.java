@@ -32,6 +32,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -164,6 +165,24 @@ final class RunningGroup {
     /** Returns whether this member has just joined as a listener. Ratis assigns that role only at startup. */
     boolean awaitsListenerRole() {
         return !self.voter() && !info.isListener() && isMember();
+    }
+
+    /** Returns whether this member stands for election in a term that is not on its disk. */
+    boolean hasUnsavedCandidacy() throws IOException {
+        return info.isCandidate() && term() > saved().getTerm();
+    }
+
+    /** Returns the last saved vote. In a later term, it returns a vote for this member, which excludes any other. */
+    VoteFile.Vote vote() throws IOException {
+        RaftStorageMetadata saved = saved();
+        return term() > saved.getTerm()
+                ? new VoteFile.Vote(term(), division.getId().toString())
+                : new VoteFile.Vote(saved.getTerm(), saved.getVotedFor().toString());
+    }
+
+    /** Returns Ratis's copy of its last successful write of the term. */
+    private RaftStorageMetadata saved() throws IOException {
+        return division.getRaftStorage().getMetadataFile().getMetadata();
     }
 
     boolean isAlive() {

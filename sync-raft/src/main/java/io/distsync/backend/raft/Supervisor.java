@@ -36,6 +36,9 @@ final class Supervisor implements AutoCloseable {
     /** Ratis can miss an installed snapshot. It then acknowledges entries but applies none, until it restarts. */
     private static final int MAX_POLLS_AWAITING_LOADING = 100;
 
+    /** If Ratis cannot store a new term, it ends the election but stays a candidate, and never stands again. */
+    private static final int MAX_POLLS_WITH_UNSAVED_TERM = 50;
+
     private static final Backoff RESTART = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(5));
 
     private final Settings settings;
@@ -52,10 +55,15 @@ final class Supervisor implements AutoCloseable {
     private final EventLoop background = EventLoop.start("distsync-raft-background");
     private final TimeSource clock = TimeSource.system();
     private @Nullable RatisServer server;
+
+    /** The group of the last server, until its vote is certainly on the disk. */
+    private @Nullable RunningGroup stopped;
+
     private volatile @Nullable String failure;
     private @Nullable DamageException damage;
     private int failures;
     private int pollsAwaitingLoading;
+    private int pollsWithUnsavedTerm;
     private long restartNanos;
     private long reportedTerm;
     private boolean closed;
@@ -206,6 +214,10 @@ final class Supervisor implements AutoCloseable {
         if (cause != null) {
             throw new IOException(cause);
         }
+        pollsWithUnsavedTerm = group.hasUnsavedCandidacy() ? pollsWithUnsavedTerm + 1 : 0;
+        if (pollsWithUnsavedTerm > MAX_POLLS_WITH_UNSAVED_TERM || new VoteFile(storage()).isEmpty()) {
+            throw new IOException("the term of an election was not written; Ratis's log output has the cause");
+        }
         boolean removed = !group.membership().peers().stream()
                 .map(Peer::id)
                 .toList()
@@ -265,7 +277,8 @@ final class Supervisor implements AutoCloseable {
         Identity identity = directory.identity();
         FormedCluster cluster = identity.cluster();
         if (cluster != null) {
-            Recovery.run(directory, cluster.storage(settings.directory()), settings);
+            restoreVote();
+            Recovery.run(directory, storage(), settings);
         }
         SnapshotSender snapshots = new SnapshotSender(settings, transport, counters);
         PortGuard guard = new PortGuard(settings, identity.self().id(), router::memberAddresses, router::group);
@@ -276,13 +289,24 @@ final class Supervisor implements AutoCloseable {
     }
 
     private TopicStateMachine newStateMachine() {
-        Path storage = requireNonNull(directory.identity().cluster()).storage(settings.directory());
-        return new TopicStateMachine(settings, storage, background, counters, store);
+        return new TopicStateMachine(settings, storage(), background, counters, store);
+    }
+
+    private Path storage() {
+        return requireNonNull(directory.identity().cluster()).storage(settings.directory());
+    }
+
+    private void restoreVote() throws IOException {
+        if (stopped != null) {
+            new VoteFile(storage()).restore(stopped.vote());
+            stopped = null;
+        }
     }
 
     private void stopServer() {
         if (server != null) {
             server.drain();
+            stopped = router.group().orElse(null);
             router.setGroup(null);
             server.close();
             server = null;
@@ -293,6 +317,11 @@ final class Supervisor implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         stopServer();
+        try {
+            restoreVote();
+        } catch (IOException e) {
+            log.debug("Failed to restore the vote, so the next start finds the directory damaged", e);
+        }
         loop.close();
         background.close();
     }

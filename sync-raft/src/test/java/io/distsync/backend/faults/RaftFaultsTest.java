@@ -241,6 +241,27 @@ class RaftFaultsTest {
     }
 
     @Test
+    void candidatesCannotStoreTheirTermAndThenHaveSpace() throws IOException {
+        String leader = cluster.awaitLeader();
+        List<String> others = cluster.except(leader);
+        cluster.pause(leader);
+        for (String member : others) {
+            cluster.fillDisk(member);
+        }
+        eventually("a candidate has failed")
+                .until(() -> others.stream()
+                        .anyMatch(member -> String.valueOf(
+                                        cluster.on(member).status().problem())
+                                .contains("failed")));
+        for (String member : others) {
+            cluster.freeDisk(member);
+        }
+        workload.awaitWrites(others);
+        cluster.resume(leader);
+        verify();
+    }
+
+    @Test
     void clockJumpsAndLeaderChangesNeitherExpireNorFreezeLeases() {
         putLeased("long", Duration.ofHours(1));
         for (int days : new int[] {365, -365, 0}) {

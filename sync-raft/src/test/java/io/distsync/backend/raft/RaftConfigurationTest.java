@@ -171,6 +171,18 @@ class RaftConfigurationTest {
         cluster.awaitProblem("a", "list of members");
     }
 
+    @Test
+    @DisplayName("A12: a member that has lost its term and its vote does not vote")
+    void lostVoteCountsAsDamage() throws IOException {
+        cluster.grow("b", "c");
+        cluster.stopAll();
+
+        empty("raft-meta");
+
+        assertThat(cluster.start("a").status().role()).isEqualTo(RaftStatus.Role.DOWN);
+        cluster.awaitProblem("a", "the term and the vote are missing");
+    }
+
     private void empty(String pattern) throws IOException {
         assertThat(cluster.files("a", pattern)).isNotEmpty();
         for (File file : cluster.files("a", pattern)) {
