@@ -340,7 +340,14 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
         old.when(status -> String.valueOf(status.problem()).contains("another projection"));
         renamed.close();
         old.projection().close();
-        assertThat(start(node, kind, 1).when(State.FAILED).problem()).contains("another projection");
+
+        // The tokens of two elections have no defined order, so the new term is either fenced or meets the other
+        // version.
+        Node next = new Node();
+        start(next, kind, 1)
+                .when(status -> next.name().equals(status.owner())
+                        && (status.state() == State.FAILED || status.state() == State.RETRYING)
+                        && String.valueOf(status.problem()).contains("another projection"));
     }
 
     @Test
