@@ -30,7 +30,7 @@ class JobPanelTest extends AbstractPanelTest {
         assertThat(api.post("/api/job/fail").status()).isEqualTo(409);
 
         browser.click("job-run");
-        awaitAttempt(3);
+        awaitAttempt(1); // A manual run leaves the waiting retry alone.
 
         browser.click("job-pause");
         browser.await(driver -> browser.text("job-next").matches("[\\d:]{8}"));
