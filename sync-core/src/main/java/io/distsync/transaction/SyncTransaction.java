@@ -148,6 +148,7 @@ public interface SyncTransaction {
      * @throws io.distsync.error.NotAppliedException if the attempt is no longer valid, or if another node or an earlier
      *     transaction has ended it. The caller must roll back
      * @throws IllegalArgumentException if the run does not come from the jobs of this transaction's service
+     * @throws UnsupportedOperationException if a custom implementation does not override this method
      */
     default void finish(JobRun run) {
         throw new UnsupportedOperationException("finish");

@@ -56,7 +56,7 @@ public record SyncJobsProperties(
         }
     }
 
-    /** Returns a stop timeout that leaves time to record the interrupted runs before the context goes on to close. */
+    /** Returns a stop timeout that is shorter than the shutdown phase, so the node can still record interrupted runs. */
     Duration stopTimeoutWithin(Duration phaseTimeout) {
         if (stopTimeout == null) {
             return phaseTimeout.multipliedBy(2).dividedBy(3);
