@@ -294,6 +294,14 @@ public final class SyncService implements AutoCloseable {
         return context.backend().openCacheStore().orElseGet(() -> new TopicCacheStore(runtime(TopicCacheStore.TOPIC)));
     }
 
+    /**
+     * Returns the backend, for tools that work on the stored form of topics. A commit through it bypasses the service's types,
+     * retries and metrics. The caller must not close it.
+     */
+    public SyncBackend backend() {
+        return context.backend();
+    }
+
     /** Returns whether this service uses the backend, directly or through a {@linkplain SyncBackend#unwrap wrapper}. */
     public boolean uses(SyncBackend backend) {
         return context.backend().unwrap().equals(backend.unwrap());

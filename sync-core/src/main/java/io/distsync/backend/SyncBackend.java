@@ -98,6 +98,15 @@ public interface SyncBackend extends AutoCloseable {
     }
 
     /**
+     * Returns the operations for the inventory, backups and restores, if the backend has them. By default, this method asks the
+     * backend that {@link #unwrap} returns. A wrapper that changes the names of topics must not forward it unchanged.
+     */
+    default Optional<StoreAdmin> admin() {
+        SyncBackend store = unwrap();
+        return store == this ? Optional.empty() : store.admin();
+    }
+
+    /**
      * Returns the backend that accesses the store, by default this one. A backend that wraps another one must forward this
      * method, unless it changes the names of topics. Joined commits use it to verify that they reach the store of their service.
      */

@@ -1,0 +1,66 @@
+package io.distsync.backend;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations that the inventory, backups and restores need in addition to those of {@link SyncBackend}.
+ *
+ * <p>Threads and failures follow the rules of {@code SyncBackend}. Each call does a bounded amount of work in the store, so it
+ * does not delay commits. A read reflects every commit that completed before the call. No read creates a topic, or counts as a
+ * use that restarts its idle time.
+ */
+public interface StoreAdmin {
+
+    /**
+     * Lists the topics that have a change or a fence.
+     *
+     * <p>The order is unspecified. A topic that exists from the first page to the last one is listed at least once. A page may
+     * be short or empty although more pages follow, and it may exceed the limit if the store cannot split it.
+     *
+     * @param cursor {@link TopicListing#next()} of the previous page with the same filter, or {@code null} for the first page.
+     *     Any node of the cluster accepts it
+     * @param limit the number of names that the caller wants, from 1 to {@link io.distsync.version.Limits#MAX_PAGE}
+     * @throws IllegalArgumentException if the cursor is malformed
+     */
+    CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit);
+
+    /** Describes a topic. The result is empty if the topic has neither a change nor a fence. */
+    CompletionStage<Optional<TopicDetails>> describe(String topic);
+
+    /**
+     * Reads entries as {@link SyncBackend#read} does, but ends the page after the entry that brings the size of its payloads
+     * to {@code maxBytes}. {@link Page#more()} is then true, unless nothing else is selected. For a selection of keys, the keys
+     * behind the last entry of such a page are unread.
+     */
+    CompletionStage<Page> peek(String topic, Selection selection, int maxBytes);
+
+    /**
+     * Lists the fences of a topic, under the same rules for order, cursor and limit as {@link #listTopics}.
+     *
+     * @throws IllegalArgumentException if the cursor is malformed
+     */
+    CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit);
+
+    /**
+     * Stores one part of a restored topic atomically, with the versions that the part names. Nothing is broadcast.
+     *
+     * <p>The store counts the parts of a topic until the last one. It applies the part whose index is next, and part 0 only to a
+     * topic that {@link #describe} does not find. It ignores an earlier part, and every part for a topic that exists and is not
+     * being loaded. A restore can therefore repeat its parts, and a delayed one cannot overwrite a later commit. A part that
+     * skips an index fails with {@link io.distsync.error.RejectedException}.
+     *
+     * <p>After the last part, the topic behaves as if the store had written it. Its next change continues the revisions and
+     * links, in an epoch above that of the head. The store does not remember the request ids of the loaded log.
+     *
+     * @return whether the part was applied
+     */
+    CompletionStage<Boolean> load(TopicPart part);
+
+    /**
+     * Ensures that every later change of every topic has at least this epoch, including topics that do not exist yet. The
+     * minimum is as durable as a commit.
+     */
+    CompletionStage<Void> raiseEpoch(long minimum);
+}
