@@ -16,13 +16,13 @@ import java.util.Optional;
  */
 public final class SyncAdmin {
 
-    private static final int MAX_TEXT_LENGTH = 1_000;
+    private static final int MAX_TEXT_LENGTH = 2_000;
 
     private final Map<String, ResourceKind> kinds = new LinkedHashMap<>();
     private final AuditTrail audit;
 
-    private SyncAdmin(SyncService service, Collection<? extends ResourceKind> given) {
-        audit = new AuditTrail(service);
+    private SyncAdmin(SyncService service, Collection<? extends ResourceKind> given, String node) {
+        audit = new AuditTrail(service, node);
         given.forEach(this::add);
         add(audit);
     }
@@ -33,7 +33,17 @@ public final class SyncAdmin {
      * @throws IllegalArgumentException if two kinds have the same name
      */
     public static SyncAdmin create(SyncService service, Collection<? extends ResourceKind> kinds) {
-        return new SyncAdmin(service, kinds);
+        return create(service, kinds, "process " + ProcessHandle.current().pid());
+    }
+
+    /**
+     * Creates an inventory of the given kinds.
+     *
+     * @param node the name of this node in the audit trail
+     * @throws IllegalArgumentException if two kinds have the same name
+     */
+    public static SyncAdmin create(SyncService service, Collection<? extends ResourceKind> kinds, String node) {
+        return new SyncAdmin(service, kinds, node);
     }
 
     private void add(ResourceKind kind) {
@@ -67,12 +77,12 @@ public final class SyncAdmin {
     }
 
     /**
-     * Performs an action. The audit trail records it before it starts, and its outcome afterwards. If the store refuses that
-     * record, the action runs anyway, because it may be the remedy. The log of this node has every action.
+     * Performs an action. The audit trail records it before it starts, and its outcome afterwards. If the store cannot take
+     * that record, the action runs anyway, because it may be the remedy. The log of this node has every action.
      *
      * @param actor the name of the operator
      * @param reason the operator's explanation, which may be empty
-     * @throws IllegalArgumentException if the action is unknown, an argument is invalid, or a text exceeds 1,000 characters
+     * @throws IllegalArgumentException if the action is unknown, an argument is invalid, or a text exceeds 2,000 characters
      * @throws StaleActionException if the target is gone, or differs from the one that the operator saw
      * @throws io.distsync.error.NotAppliedException if the action had no effect for another reason
      * @throws io.distsync.error.OutcomeUnknownException if the action may have had an effect
@@ -88,15 +98,21 @@ public final class SyncAdmin {
      * @param action describes the work; its kind need not exist
      */
     public void audit(Action action, String actor, String reason, Runnable work) {
-        audit.record(action, limited("actor", actor), limited("reason", reason), work);
+        checkLength("kind", action.kind());
+        checkLength("id", action.id());
+        checkLength("action", action.name());
+        checkLength("target", action.target());
+        checkLength("expected", action.expected());
+        checkLength("actor", actor);
+        checkLength("reason", reason);
+        audit.record(action, actor, reason, work);
     }
 
-    private static String limited(String name, String text) {
+    private static void checkLength(String name, String text) {
         if (text.length() > MAX_TEXT_LENGTH) {
             throw new IllegalArgumentException(
                     name + " must have at most " + MAX_TEXT_LENGTH + " characters, but has " + text.length());
         }
-        return text;
     }
 
     private ResourceKind kind(String name) {

@@ -13,6 +13,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.Follower;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -149,6 +151,11 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         return store.keepAlive(lease.key(), lease.id(), time.epochMillis());
     }
 
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return checked(new LocalAdmin(this, topics));
+    }
+
     /** Starts a transaction, so that a test can run joined commits without a database. The caller closes it. */
     public LocalTransaction begin() {
         return new LocalTransaction(this::inTopic, locks, time);
@@ -183,7 +190,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     }
 
     /** Applies the function under the topic's monitor, or returns the fallback if the topic does not exist. */
-    private <R> R inExisting(String topic, R fallback, Function<TopicStore, R> work) {
+    <R> R inExisting(String topic, R fallback, Function<TopicStore, R> work) {
         TopicStore store = topics.find(topic);
         if (store == null) {
             return fallback;
@@ -193,8 +200,8 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         }
     }
 
-    /** Runs a step of a transaction under the topic's monitor. */
-    private void inTopic(String topic, Consumer<TopicStore> step) {
+    /** Runs a step of a transaction or a restore under the topic's monitor. */
+    void inTopic(String topic, Consumer<TopicStore> step) {
         while (true) {
             TopicStore store = open(topic);
             synchronized (store) {
@@ -209,8 +216,12 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     }
 
     /** Time stands still in a topic that a transaction has locked, because an expiry would move its head. */
-    private long now(TopicStore store) {
+    long now(TopicStore store) {
         return store.dependsOnTime() && !locks.isLocked(store.topic()) ? time.epochMillis() : 0;
+    }
+
+    long wallMillis() {
+        return time.epochMillis();
     }
 
     private static boolean dependsOnTime(Commit commit) {

@@ -14,6 +14,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.ServiceClosedException;
@@ -99,6 +100,14 @@ public abstract class AbstractSyncBackend implements SyncBackend {
      */
     protected boolean isKnownTopic(String topic) {
         return false;
+    }
+
+    /**
+     * Returns the result for {@link #admin()}: the operations of a subclass, which then receive only valid arguments and no calls
+     * after {@link #close()}.
+     */
+    protected final Optional<StoreAdmin> checked(StoreAdmin admin) {
+        return Optional.of(new CheckedStoreAdmin(this, admin));
     }
 
     /** Returns whether {@link #close()} has been called. */
@@ -215,7 +224,7 @@ public abstract class AbstractSyncBackend implements SyncBackend {
         return bytes;
     }
 
-    private <R> CompletionStage<R> callIfOpen(Supplier<CompletionStage<R>> operation) {
+    final <R> CompletionStage<R> callIfOpen(Supplier<CompletionStage<R>> operation) {
         if (isClosed()) {
             return failedAsClosed();
         }

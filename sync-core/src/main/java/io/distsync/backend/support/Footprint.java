@@ -28,16 +28,20 @@ final class Footprint {
     /** The part of {@code bytes} that only the log holds: deletions and values that were replaced. */
     private long obsoleteBytes;
 
-    Footprint(StoredEntries table, ChangeLog log) {
+    /** While a topic is being loaded, its entries and its log share nothing, and nothing can be trimmed. */
+    private final boolean loading;
+
+    Footprint(StoredEntries table, ChangeLog log, boolean loading) {
         this.table = table;
         this.log = log;
+        this.loading = loading;
         for (TopicImage.LoggedCommit commit : log.commits()) {
             bytes += sizeOf(commit.outcomes());
         }
         for (StoredEntry entry : table.values()) {
             bytes += sizeOutsideLog(entry);
         }
-        obsoleteBytes = freedByTrimming(log.size(), Set.of());
+        obsoleteBytes = loading ? 0 : freedByTrimming(log.size(), Set.of());
     }
 
     long bytes() {
@@ -60,6 +64,16 @@ final class Footprint {
             bytes += sizeOf(change);
             obsoleteBytes += change.payload() == null ? sizeOf(change) : 0;
         }
+    }
+
+    /** Counts a change that a load adds to the entries or the log. */
+    void onLoaded(Change change) {
+        bytes += sizeOf(change);
+    }
+
+    /** Discounts an entry that a load replaces or removes. */
+    void onUnloaded(Change written) {
+        bytes -= sizeOf(written);
     }
 
     /** Must be called before the log trims the given number of commits. */
@@ -99,7 +113,7 @@ final class Footprint {
     }
 
     private long sizeOutsideLog(StoredEntry entry) {
-        return entry.version().revision() < log.oldestRevision() ? sizeOf(entry.written) : 0;
+        return loading || entry.version().revision() < log.oldestRevision() ? sizeOf(entry.written) : 0;
     }
 
     private static String keyOf(Mutation mutation) {

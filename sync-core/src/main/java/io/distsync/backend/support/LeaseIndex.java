@@ -14,12 +14,20 @@ final class LeaseIndex {
 
     private final SortedSet<StoredEntry> entries = new TreeSet<>(BY_DEADLINE);
 
+    private long longestMillis;
+
     /** Starts or renews the lease of an entry. */
     void set(StoredEntry entry, LeaseRule.Set lease, long nowMillis) {
         remove(entry); // the deadline is the sort key and must not change inside the set
         entry.lease = lease;
         entry.deadlineMillis = nowMillis + lease.ttlMillis();
+        longestMillis = Math.max(entries.isEmpty() ? 0 : longestMillis, lease.ttlMillis());
         entries.add(entry);
+    }
+
+    /** Returns an upper bound for the time to live of the leases, or 0 if the index is empty. */
+    long longestMillis() {
+        return entries.isEmpty() ? 0 : longestMillis;
     }
 
     /** Removes the lease of an entry, if it has one. */

@@ -30,6 +30,14 @@ public record TopicImage(
         Map<String, Version> fences) {
 
     /**
+     * Returns whether a restore has loaded only some parts of the topic. In any other image, the log contains the write of each
+     * entry that is newer than {@code base}.
+     */
+    public boolean isLoading() {
+        return fences.containsKey(TopicLoader.PARTS_FENCE);
+    }
+
+    /**
      * A commit in the log.
      *
      * @param outcomes the change of each mutation, or {@code null} for a mutation without effect

@@ -12,6 +12,7 @@ import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.CommitResult.FailedCheck;
 import io.distsync.backend.CommitResult.TooOld;
 import io.distsync.backend.Entry;
+import io.distsync.backend.FenceListing;
 import io.distsync.backend.History;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
@@ -19,14 +20,23 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,12 +73,15 @@ public final class TopicStore {
     private final String topic;
     private final Consumer<List<Change>> feed;
     private final StoredEntries table = new StoredEntries();
-    private final ChangeLog log;
+    private ChangeLog log;
     private final RequestMemory requests = new RequestMemory();
 
     // Created on first use, because most topics have neither leases nor fences.
     private @Nullable LeaseIndex leases;
-    private @Nullable Map<String, Version> fences;
+    private @Nullable NavigableMap<String, Version> fences;
+
+    /** Whether a restore has loaded some, but not all parts. */
+    private boolean loading;
 
     // The head as primitives. Storing a new Version in this long-lived object would cost a GC write barrier per commit.
     private long epoch;
@@ -120,7 +133,8 @@ public final class TopicStore {
         store.options = image.options();
         store.nowMillis = image.nowMillis();
         store.lastUsedMillis = image.lastUsedMillis();
-        store.fences = image.fences().isEmpty() ? null : new HashMap<>(image.fences());
+        store.fences = image.fences().isEmpty() ? null : new TreeMap<>(image.fences());
+        store.loading = image.isLoading();
         image.log().forEach(store::restoreCommit);
         image.entries().forEach(store::restoreEntry);
         return store;
@@ -129,7 +143,7 @@ public final class TopicStore {
     private void restoreCommit(TopicImage.LoggedCommit commit) {
         Change last = ChangeLog.last(commit.outcomes());
         log.append(commit.outcomes(), commit.digest(), commit.millis());
-        if (last.cause() != Cause.EXPIRED) {
+        if (last.cause() != Cause.EXPIRED && commit.digest() != TopicLoader.FOREIGN_DIGEST) {
             requests.remember(requests.find(last.request()), last.request(), revision + 1, log.oldestRevision());
         }
         epoch = last.version().epoch();
@@ -229,7 +243,9 @@ public final class TopicStore {
     }
 
     private boolean isTrimmable() {
-        return options.retention().ageMillis() == 0 && options.retention().changes() != Long.MAX_VALUE;
+        return !loading
+                && options.retention().ageMillis() == 0
+                && options.retention().changes() != Long.MAX_VALUE;
     }
 
     /** Returns an entry as it is stored, even if its lease is due. The call changes nothing. */
@@ -240,7 +256,7 @@ public final class TopicStore {
 
     private Footprint footprint() {
         if (footprint == null) {
-            footprint = new Footprint(table, log);
+            footprint = new Footprint(table, log, loading);
         }
         return footprint;
     }
@@ -281,6 +297,9 @@ public final class TopicStore {
      */
     @SuppressWarnings("ReferenceEquality") // only avoids a redundant field write
     public CommitResult commit(Commit commit, long now) {
+        if (loading) {
+            throw new RejectedException("topic '" + topic + "' is being restored");
+        }
         advanceClock(now);
         int request = requests.find(commit.request());
         long known = requests.revision(request);
@@ -369,10 +388,132 @@ public final class TopicStore {
             append(List.of(change), 0);
         }
         fences = null;
+        loading = false;
     }
 
     private void advanceClock(long now) {
         nowMillis = Math.max(nowMillis, now);
+    }
+
+    // --- administration ---------------------------------------------------------------------------------------------
+
+    /** Implements {@link StoreAdmin#describe}. The size is known only after a call of {@link #estimateBytes}. */
+    public Optional<TopicDetails> describe() {
+        if (isUnused()) {
+            return Optional.empty();
+        }
+        long bytes = footprint == null ? -1 : footprint.bytes();
+        long longestLease = leases == null ? 0 : leases.longestMillis();
+        return Optional.of(new TopicDetails(head(), log.base(), table.values().size(), bytes, longestLease, options));
+    }
+
+    /** Implements {@link StoreAdmin#peek}. The call changes nothing; it omits the entries whose leases are due. */
+    public Page inspect(Selection selection, int maxBytes, long now) {
+        boolean isRange = selection instanceof Selection.Range;
+        int limit = selection instanceof Selection.Range range ? range.limit() : Limits.MAX_PAGE;
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        for (StoredEntry entry : candidates(selection)) {
+            if (entry.deadlineMillis > Math.max(now, nowMillis)) {
+                if (bytes >= maxBytes || (isRange && entries.size() == limit)) {
+                    return new Page(head(), entries, true);
+                }
+                entries.add(entry.toEntry());
+                bytes += entry.payload().bytes().length;
+            }
+        }
+        return new Page(head(), entries, false);
+    }
+
+    private Collection<StoredEntry> candidates(Selection selection) {
+        return selection instanceof Selection.Keys keys
+                ? keys.keys().stream().map(table::get).filter(Objects::nonNull).toList()
+                : KeyRange.select(table.all(), (Selection.Range) selection);
+    }
+
+    /** Implements {@link StoreAdmin#listFences}. */
+    public FenceListing listFences(@Nullable String cursor, int limit) {
+        NavigableMap<String, Version> page = new TreeMap<>();
+        NavigableMap<String, Version> all = fences == null ? new TreeMap<>() : fences;
+        for (Map.Entry<String, Version> fence : (cursor == null ? all : all.tailMap(cursor, false)).entrySet()) {
+            if (page.size() == limit) {
+                return new FenceListing(page, page.lastKey());
+            }
+            if (!fence.getKey().equals(TopicLoader.PARTS_FENCE)) {
+                page.put(fence.getKey(), fence.getValue());
+            }
+        }
+        return new FenceListing(page, null);
+    }
+
+    /** Implements {@link StoreAdmin#load} for {@link TopicStores#load}. */
+    boolean load(TopicPart part, long now) {
+        NavigableMap<String, Version> tokens = fences == null ? new TreeMap<>() : fences;
+        long loaded =
+                tokens.getOrDefault(TopicLoader.PARTS_FENCE, Version.ABSENT).revision();
+        if (loading ? part.index() < loaded : !isUnused()) {
+            return false;
+        }
+        if (part.index() != loaded || (log.size() > 0 && !part.position().equals(head()))) {
+            throw new RejectedException("part " + part.index() + " of topic '" + topic + "' at " + part.position()
+                    + " does not follow the " + loaded + " loaded parts, which end at " + head());
+        }
+        List<List<@Nullable Change>> commits = TopicLoader.commits(part);
+        boolean measured = footprint != null;
+        if (log.size() == 0) {
+            log = new ChangeLog(part.position());
+        }
+        if (!loading) {
+            loading = true;
+            footprint = null;
+        }
+        advanceClock(now);
+        lastUsedMillis = nowMillis;
+        options = part.options();
+        commits.forEach(commit -> log.append(commit, TopicLoader.FOREIGN_DIGEST, nowMillis));
+        epoch = part.head().epoch();
+        revision = part.head().revision();
+        link = part.head().link();
+        loadEntries(part);
+        tokens.putAll(part.fences());
+        tokens.put(TopicLoader.PARTS_FENCE, new Version(0, loaded + 1, 0));
+        fences = tokens;
+        if (part.last()) {
+            tokens.remove(TopicLoader.PARTS_FENCE);
+            fences = tokens.isEmpty() ? null : tokens;
+            log = TopicLoader.sharingPayloads(log, table);
+            loading = false;
+            footprint = null;
+        }
+        if (measured) {
+            estimateBytes();
+        }
+        return true;
+    }
+
+    private void loadEntries(TopicPart part) {
+        for (Entry entry : part.entries()) {
+            unload(entry.key());
+            Change written = TopicLoader.written(entry);
+            table.add(new StoredEntry(entry.key(), written));
+            if (footprint != null) {
+                footprint.onLoaded(written);
+            }
+        }
+        part.removedKeys().forEach(this::unload);
+        if (footprint != null) {
+            part.log().forEach(footprint::onLoaded);
+        }
+    }
+
+    private void unload(String key) {
+        StoredEntry entry = table.get(key);
+        if (entry != null) {
+            table.remove(entry);
+            if (footprint != null) {
+                footprint.onUnloaded(entry.written);
+            }
+        }
     }
 
     // --- requests ---------------------------------------------------------------------------------------------------
@@ -423,7 +564,7 @@ public final class TopicStore {
     private void raiseFences(List<Check> checks) {
         for (int i = 0; i < checks.size(); i++) {
             if (checks.get(i) instanceof Check.Fence fence) {
-                fences = fences == null ? new HashMap<>() : fences;
+                fences = fences == null ? new TreeMap<>() : fences;
                 fences.merge(fence.name(), fence.token(), (a, b) -> b.isNewerThan(a) ? b : a);
             }
         }

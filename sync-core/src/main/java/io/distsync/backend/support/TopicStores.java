@@ -1,6 +1,10 @@
 package io.distsync.backend.support;
 
 import io.distsync.backend.Change;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,7 @@ public final class TopicStores {
 
     private final Map<String, TopicStore> stores = new ConcurrentHashMap<>();
     private final Map<String, TopicStore> timed = new ConcurrentHashMap<>();
+    private final TopicNameIndex names = new TopicNameIndex(stores.keySet());
     private final AtomicReference<Epochs> epochs;
     private final BiConsumer<String, List<Change>> feed;
 
@@ -52,7 +58,13 @@ public final class TopicStores {
     /** Returns the topic. If it does not exist, creates it in an epoch above those of all dropped topics. */
     public TopicStore open(String topic, long wallMillis) {
         TopicStore existing = stores.get(topic);
-        return existing != null ? existing : stores.computeIfAbsent(topic, absent -> create(absent, wallMillis));
+        if (existing != null) {
+            return existing;
+        }
+        TopicStore created = stores.computeIfAbsent(topic, absent -> create(absent, wallMillis));
+        names.add(topic);
+        adoptOpenedEpoch(created); // A concurrent raiseEpoch may have missed the topic.
+        return created;
     }
 
     private TopicStore create(String topic, long wallMillis) {
@@ -66,6 +78,7 @@ public final class TopicStores {
         TopicStore store = TopicStore.restore(image, feedOf(image.topic()));
         store.raiseEpoch(epochs().opened());
         stores.put(store.topic(), store);
+        names.add(store.topic());
         track(store);
         return store;
     }
@@ -126,6 +139,7 @@ public final class TopicStores {
     private void remove(TopicStore store) {
         store.dropped = true;
         track(store);
+        names.remove(store.topic());
         stores.remove(store.topic(), store);
     }
 
@@ -139,6 +153,48 @@ public final class TopicStores {
                 epochs.updateAndGet(current -> current.open(stored, wallMillis)).opened();
         stores.values().forEach(store -> store.raiseEpoch(epoch));
         return epoch;
+    }
+
+    /**
+     * Implements {@link StoreAdmin#listTopics}, in the order of the names. This call may overlap any other.
+     *
+     * @param exists tests under the backend's lock whether a topic is {@linkplain #find present} and not {@linkplain
+     *     TopicStore#isUnused unused}
+     */
+    public TopicListing list(TopicFilter filter, @Nullable String cursor, int limit, Predicate<String> exists) {
+        return names.list(filter, cursor, limit, exists);
+    }
+
+    /**
+     * Implements {@link StoreAdmin#load} for the result of {@link #open}. The backend first {@linkplain #raiseEpoch raises the
+     * epoch} above that of {@link TopicPart#head()}.
+     *
+     * @throws io.distsync.error.RejectedException if the part does not follow the loaded ones
+     */
+    public boolean load(TopicStore store, TopicPart part, long now) {
+        if (epochs().opened() <= part.head().epoch()) {
+            throw new IllegalStateException("the epoch was not raised above that of " + part.head());
+        }
+        boolean applied = store.load(part, now);
+        track(store);
+        return applied;
+    }
+
+    /**
+     * Implements {@link StoreAdmin#raiseEpoch}. If the minimum is new, the call visits each {@code TopicStore} under its monitor.
+     * It may overlap other calls if the backend uses these monitors as its locks, and the caller holds none of them.
+     */
+    public synchronized void raiseEpoch(long minimum) {
+        if (minimum > epochs().opened()) {
+            epochs.updateAndGet(current -> new Epochs(minimum, current.dropped()));
+            stores.values().forEach(this::adoptOpenedEpoch);
+        }
+    }
+
+    private void adoptOpenedEpoch(TopicStore store) {
+        synchronized (store) {
+            store.raiseEpoch(epochs().opened());
+        }
     }
 
     /** Returns the state that a snapshot must hold in addition to the {@linkplain TopicStore#image images} of the topics. */

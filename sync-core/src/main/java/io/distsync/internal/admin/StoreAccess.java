@@ -76,8 +76,9 @@ public final class StoreAccess {
      */
     public StoreAdmin admin() {
         return backend.admin()
-                .orElseThrow(() -> new RejectedException("the backend '"
-                        + backend.info().name() + "' cannot list its topics, because it does not implement StoreAdmin"));
+                .orElseThrow(() ->
+                        new RejectedException("the backend '" + backend.info().name()
+                                + "' cannot list its topics, because it does not implement StoreAdmin"));
     }
 
     /** Lists topics until the page is full, the list ends, or the search has taken 400 ms. */

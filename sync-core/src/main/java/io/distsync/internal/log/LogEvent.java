@@ -190,6 +190,11 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.clock_unreadable",
             Level.WARN,
             "the clock of the store could not be read, so the node starts no jobs; the node retries"),
+    ADMIN_ACTION("sync.admin.action", Level.INFO, "an operator's action on this node has ended"),
+    ADMIN_AUDIT_FAILED(
+            "sync.admin.audit_failed",
+            Level.WARN,
+            "the store did not take the record of an action, so only the log has it"),
     JOBS_SCHEDULE_FAILED(
             "sync.jobs.schedule_failed",
             Level.ERROR,

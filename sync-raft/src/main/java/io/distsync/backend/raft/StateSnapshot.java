@@ -81,7 +81,7 @@ record StateSnapshot(
         out.text(topic.topic()).version(topic.horizon());
         CommandCodec.writeOptions(out, topic.options());
         out.number(topic.nowMillis()).number(topic.lastUsedMillis());
-        out.list(topic.entries(), item -> writeItem(out, item, topic.base()));
+        out.list(topic.entries(), item -> writeItem(out, item, topic));
         out.map(topic.fences(), out::version);
     }
 
@@ -119,8 +119,10 @@ record StateSnapshot(
     }
 
     /** Refers to a change that is still in the log by its position, so each payload exists once on disk and in memory. */
-    private static void writeItem(Encoder out, TopicImage.Item item, Version base) {
-        long position = Math.max(0, item.written().version().revision() - base.revision());
+    private static void writeItem(Encoder out, TopicImage.Item item, TopicImage topic) {
+        long position = topic.isLoading()
+                ? 0
+                : Math.max(0, item.written().version().revision() - topic.base().revision());
         out.number(position);
         if (position == 0) {
             writeChange(out, item.written());

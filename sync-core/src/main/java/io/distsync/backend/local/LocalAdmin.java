@@ -1,0 +1,58 @@
+package io.distsync.backend.local;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
+import io.distsync.backend.support.TopicStore;
+import io.distsync.backend.support.TopicStores;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link StoreAdmin} of a {@link LocalSyncBackend}. Each topic is accessed under its monitor. */
+record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements StoreAdmin {
+
+    @Override
+    public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+        return CompletableFuture.completedFuture(topics.list(
+                filter, cursor, limit, topic -> backend.inExisting(topic, false, store -> !store.isUnused())));
+    }
+
+    @Override
+    public CompletionStage<Optional<TopicDetails>> describe(String topic) {
+        return CompletableFuture.completedFuture(backend.inExisting(topic, Optional.empty(), TopicStore::describe));
+    }
+
+    @Override
+    public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return CompletableFuture.completedFuture(backend.inExisting(
+                topic, Page.NOTHING, store -> store.inspect(selection, maxBytes, backend.now(store))));
+    }
+
+    @Override
+    public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
+        return CompletableFuture.completedFuture(
+                backend.inExisting(topic, new FenceListing(Map.of(), null), store -> store.listFences(cursor, limit)));
+    }
+
+    @Override
+    public CompletionStage<Boolean> load(TopicPart part) {
+        topics.raiseEpoch(part.head().epoch() + 1);
+        boolean[] applied = new boolean[1];
+        backend.inTopic(part.topic(), store -> applied[0] = topics.load(store, part, backend.wallMillis()));
+        return CompletableFuture.completedFuture(applied[0]);
+    }
+
+    @Override
+    public CompletionStage<Void> raiseEpoch(long minimum) {
+        topics.raiseEpoch(minimum);
+        return CompletableFuture.completedFuture(null);
+    }
+}

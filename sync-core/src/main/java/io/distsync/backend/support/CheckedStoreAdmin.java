@@ -1,0 +1,71 @@
+package io.distsync.backend.support;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
+import io.distsync.version.Limits;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the arguments of a backend's {@link StoreAdmin}, and rejects calls after the backend has closed. */
+record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implements StoreAdmin {
+
+    @Override
+    public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+        requireNonNull(filter, "filter");
+        checkLimit(limit);
+        return backend.callIfOpen(() -> admin.listTopics(filter, cursor, limit));
+    }
+
+    @Override
+    public CompletionStage<Optional<TopicDetails>> describe(String topic) {
+        Limits.checkTopic(topic);
+        return backend.callIfOpen(() -> admin.describe(topic));
+    }
+
+    @Override
+    public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        Limits.checkTopic(topic);
+        requireNonNull(selection, "selection");
+        if (maxBytes < 1) {
+            throw new IllegalArgumentException("maxBytes must be positive, but is " + maxBytes);
+        }
+        return backend.callIfOpen(() -> admin.peek(topic, selection, maxBytes));
+    }
+
+    @Override
+    public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
+        Limits.checkTopic(topic);
+        checkLimit(limit);
+        return backend.callIfOpen(() -> admin.listFences(topic, cursor, limit));
+    }
+
+    @Override
+    public CompletionStage<Boolean> load(TopicPart part) {
+        requireNonNull(part, "part");
+        return backend.callIfOpen(() -> admin.load(part));
+    }
+
+    @Override
+    public CompletionStage<Void> raiseEpoch(long minimum) {
+        if (minimum < 0 || minimum > Limits.MAX_INTEGER) {
+            throw new IllegalArgumentException(
+                    "minimum epoch must be 0 to " + Limits.MAX_INTEGER + ", but is " + minimum);
+        }
+        return backend.callIfOpen(() -> admin.raiseEpoch(minimum));
+    }
+
+    private static void checkLimit(int limit) {
+        if (limit < 1 || limit > Limits.MAX_PAGE) {
+            throw new IllegalArgumentException("limit of a page must be 1 to " + Limits.MAX_PAGE + ", but is " + limit);
+        }
+    }
+}

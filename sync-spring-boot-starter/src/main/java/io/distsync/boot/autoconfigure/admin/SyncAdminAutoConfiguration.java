@@ -1,0 +1,74 @@
+package io.distsync.boot.autoconfigure.admin;
+
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.SyncAdmin;
+import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.ProcessName;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
+import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/** Auto-configuration for {@link SyncAdmin}, with every {@link ResourceKind} bean, and for the endpoint {@code syncadmin}. */
+@AutoConfiguration(after = SyncAutoConfiguration.class)
+@ConditionalOnBean(ActiveService.class)
+public final class SyncAdminAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
+        return SyncAdmin.create(active.service(), kinds.orderedStream().toList(), ProcessName.of(environment));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    static class ActuatorConfiguration {
+
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnAvailableEndpoint(endpoint = SyncAdminEndpoint.class, exposure = EndpointExposure.WEB)
+        @EnableConfigurationProperties(SyncAdminEndpointProperties.class)
+        static class EndpointConfiguration {
+
+            private static final String ACCESS = "management.endpoint.syncadmin.access";
+
+            @Bean
+            SyncAdminEndpoint syncAdminEndpoint(
+                    SyncAdmin admin,
+                    ActiveService active,
+                    ObjectProvider<StatusSection> sections,
+                    SyncAdminEndpointProperties properties,
+                    ObjectProvider<EndpointAccessResolver> resolvers,
+                    Environment environment) {
+                Access access = resolvers
+                        .getIfUnique(() -> new PropertiesEndpointAccessResolver(environment))
+                        .accessFor(EndpointId.of(SyncAdminEndpoint.ID), Access.READ_ONLY);
+                return new SyncAdminEndpoint(
+                        admin,
+                        new NodeOverview(active.service(), sections, ProcessName.of(environment)),
+                        properties,
+                        environment.containsProperty(ACCESS) ? access : Access.READ_ONLY);
+            }
+
+            @Bean
+            @ConditionalOnProperty(ACCESS)
+            SyncAdminEndpointActions syncAdminEndpointActions(SyncAdmin admin) {
+                return new SyncAdminEndpointActions(admin);
+            }
+        }
+    }
+}
