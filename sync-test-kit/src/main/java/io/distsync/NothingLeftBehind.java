@@ -13,6 +13,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.version.Version;
@@ -143,6 +144,11 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
         @Override
         public CompletionStage<Optional<Instant>> readClock() {
             return backend.readClock();
+        }
+
+        @Override
+        public Optional<StoreAdmin> admin() {
+            return backend.admin();
         }
 
         @Override

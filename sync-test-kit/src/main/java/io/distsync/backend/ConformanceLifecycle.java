@@ -52,11 +52,14 @@ final class ConformanceLifecycle
         report.cases.incrementAndGet();
         if (!reasons.isEmpty()) {
             fixture.close();
-            String reason = String.join("; ", reasons);
-            report.skipped.add(context.getDisplayName() + " (" + reason + ")");
-            assumeTrue(false, reason);
+            report.skip(context, String.join("; ", reasons));
         }
-        context.getStore(NAMESPACE).put(StoreUnderTest.class, new StoreUnderTest(fixture, leakCheck));
+        StoreUnderTest store = new StoreUnderTest(fixture, leakCheck);
+        context.getStore(NAMESPACE).put(StoreUnderTest.class, store);
+        if (List.of(context.getRequiredTestMethod().getParameterTypes()).contains(AdminUnderTest.class)
+                && AdminUnderTest.isLacking(store.client())) {
+            report.skip(context, "the backend does not implement StoreAdmin");
+        }
     }
 
     @Override
@@ -87,7 +90,7 @@ final class ConformanceLifecycle
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type == StoreUnderTest.class || type == TopicUnderTest.class;
+        return type == StoreUnderTest.class || type == TopicUnderTest.class || type == AdminUnderTest.class;
     }
 
     @Override
@@ -96,7 +99,11 @@ final class ConformanceLifecycle
         if (store == null) {
             throw new IllegalStateException("the store is only available as a parameter of a test method");
         }
-        return parameter.getParameter().getType() == StoreUnderTest.class ? store : store.topic("topic");
+        Class<?> type = parameter.getParameter().getType();
+        if (type == AdminUnderTest.class) {
+            return AdminUnderTest.of(store.client());
+        }
+        return type == StoreUnderTest.class ? store : store.topic("topic");
     }
 
     private static boolean isSuite(ExtensionContext context) {
@@ -122,6 +129,11 @@ final class ConformanceLifecycle
 
         private final AtomicInteger cases = new AtomicInteger();
         private final List<String> skipped = Collections.synchronizedList(new ArrayList<>());
+
+        void skip(ExtensionContext context, String reason) {
+            skipped.add(context.getDisplayName() + " (" + reason + ")");
+            assumeTrue(false, reason);
+        }
 
         void print(String suite) {
             System.out.println(suite + ": " + cases + " cases, " + skipped.size() + " skipped");

@@ -59,6 +59,11 @@ public class DelegatingBackend implements SyncBackend {
     }
 
     @Override
+    public Optional<StoreAdmin> admin() {
+        return backend.admin();
+    }
+
+    @Override
     public SyncBackend unwrap() {
         return backend.unwrap();
     }

@@ -55,8 +55,12 @@ final class StoreUnderTest {
 
     /** Returns a topic that no other test case uses. */
     TopicUnderTest topic(String suffix) {
-        return topics.computeIfAbsent(
-                suffix, absent -> new TopicUnderTest(this, client(), "conformance:" + run + "/" + absent));
+        return topics.computeIfAbsent(suffix, absent -> new TopicUnderTest(this, client(), prefix() + absent));
+    }
+
+    /** Returns the start of the names of this test case's topics. */
+    String prefix() {
+        return "conformance:" + run + "/";
     }
 
     void advance(Duration time) {

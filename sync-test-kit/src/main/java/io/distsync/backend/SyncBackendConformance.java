@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>After each case, the suite verifies that the log of every topic is an unbroken chain, that log and entries agree,
  * and that no thread or subscription has leaked. The suite skips cases that need an unsupported {@link Capability} and
- * lists them with the reason at the end.
+ * lists them with the reason at the end. It does the same with the cases for {@link StoreAdmin} if the backend has none.
  */
 @Tag("backend")
 public abstract class SyncBackendConformance {
@@ -80,6 +80,18 @@ public abstract class SyncBackendConformance {
     @Nested
     @DisplayName("The store's clock")
     class StoreClock extends ClockCases {}
+
+    @Nested
+    @DisplayName("Inventory")
+    class Inventory extends InventoryCases {}
+
+    @Nested
+    @DisplayName("Loading topics")
+    class Loads extends LoadCases {}
+
+    @Nested
+    @DisplayName("Loaded topics and raised epochs")
+    class LoadedTopics extends LoadedTopicCases {}
 
     @Nested
     @DisplayName("Damaged stores")
