@@ -2,6 +2,7 @@ package io.distsync.testkit;
 
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
+import io.distsync.admin.AuditConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.cache.CacheConformance;
@@ -142,6 +143,16 @@ public abstract class SyncTestKit {
     public class Shards extends ShardConformance {
         @Override
         protected ServiceFixture createStore() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of the audit trail, with the tag {@code audit}. */
+    @Nested
+    public class Audit extends AuditConformance {
+
+        @Override
+        protected ServiceFixture createFixture() {
             return serviceFixture();
         }
     }
