@@ -11,6 +11,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.Outbox;
@@ -181,6 +182,12 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         return store.keepAlive(leases);
+    }
+
+    /** Returns the operations of the Redis of this backend. Kafka receives no records for a loaded topic's earlier changes. */
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return store.admin();
     }
 
     /** Reads the clock of the Redis of this backend. */

@@ -73,17 +73,22 @@ final class Failures {
      * it.
      */
     static RuntimeException ofCommit(String topic, Throwable failure) {
+        return ofWrite("a commit to topic '" + topic + "'", failure);
+    }
+
+    /** Translates the failure of the named request under the rules of {@link #ofCommit}. */
+    static RuntimeException ofWrite(String request, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException || cause instanceof IllegalArgumentException) {
             return (RuntimeException) cause;
         }
-        RuntimeException rejection = rejection(topic, cause);
+        RuntimeException rejection = rejection(request, cause);
         boolean abortedScript = code(cause).equals("NOPERM")
                 && String.valueOf(cause.getMessage()).contains("script");
         return rejection != null && !abortedScript
                 ? rejection
                 : new OutcomeUnknownException(
-                        "no valid reply from Redis to a commit to topic '" + topic + "': " + cause.getMessage(), cause);
+                        "no valid reply from Redis to " + request + ": " + cause.getMessage(), cause);
     }
 
     /** Translates the failure of a request that applies no commit. */
@@ -97,20 +102,20 @@ final class Failures {
                     "topic '" + topic + "' cannot be read because it contains malformed data: " + cause.getMessage(),
                     cause);
         }
-        RuntimeException rejection = rejection(topic, cause);
+        RuntimeException rejection = rejection("a request for topic '" + topic + "'", cause);
         return rejection != null
                 ? rejection
                 : new BackendUnavailableException(
                         "no valid reply from Redis for topic '" + topic + "': " + cause.getMessage(), cause);
     }
 
-    /** Translates the failure of a read of the server's clock. */
-    static RuntimeException ofClock(Throwable failure) {
+    /** Translates the failure of the named read, which concerns no single topic. */
+    static RuntimeException ofQuery(String query, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof NotAppliedException known) {
             return known;
         }
-        String message = "the read of the clock of Redis failed: " + cause.getMessage();
+        String message = query + " failed: " + cause.getMessage();
         return isErrorReply(cause) && PERMANENT.contains(code(cause))
                 ? new RejectedException(message, cause)
                 : new BackendUnavailableException(message, cause);
@@ -198,12 +203,12 @@ final class Failures {
         return WRONG_SERVER.contains(code(failure));
     }
 
-    private static @Nullable RuntimeException rejection(String topic, Throwable cause) {
+    private static @Nullable RuntimeException rejection(String request, Throwable cause) {
         if (!isErrorReply(cause)) {
             return null;
         }
         String code = code(cause);
-        String message = "Redis rejected a request for topic '" + topic + "': " + cause.getMessage();
+        String message = "Redis rejected " + request + ": " + cause.getMessage();
         if (TRANSIENT.contains(code) || isServerCondition(cause)) {
             return new BackendUnavailableException(message, cause);
         }

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.version.Limits;
 import java.net.URLDecoder;
@@ -7,15 +8,21 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Encodes the headers of changes for storage. The headers of one change form a URL query ({@code
- * name=value&name=value}), and commas separate the changes.
+ * name=value&name=value}), and commas separate the changes. UTF-8 cannot represent an unpaired surrogate, so it is
+ * encoded as in a key.
  */
 final class HeaderEncoding {
+
+    private static final Pattern ENCODED_SURROGATE = Pattern.compile("%ED%[AB]\\p{XDigit}%[89AB]\\p{XDigit}");
+    private static final HexFormat ESCAPES = HexFormat.of().withPrefix("%").withUpperCase();
 
     private HeaderEncoding() {}
 
@@ -34,7 +41,17 @@ final class HeaderEncoding {
     }
 
     private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+        String encoded = URLEncoder.encode(text, StandardCharsets.UTF_8);
+        return encoded.contains("%3F") // the encoder replaces an unpaired surrogate with a question mark
+                ? text.codePoints().mapToObj(HeaderEncoding::encoded).collect(Collectors.joining())
+                : encoded;
+    }
+
+    private static String encoded(int codePoint) {
+        String text = Character.toString(codePoint);
+        return Character.getType(codePoint) == Character.SURROGATE
+                ? ESCAPES.formatHex(KeyEncoding.encode(text))
+                : URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     /**
@@ -76,7 +93,12 @@ final class HeaderEncoding {
 
     private static String decoded(String text) {
         try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+            String withSurrogates = text.contains("%ED")
+                    ? ENCODED_SURROGATE
+                            .matcher(text)
+                            .replaceAll(found -> KeyEncoding.decode(ESCAPES.parseHex(found.group())))
+                    : text;
+            return URLDecoder.decode(withSurrogates, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new MalformedDataException("a header is not URL-encoded");
         }

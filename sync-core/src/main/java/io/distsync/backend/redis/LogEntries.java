@@ -1,5 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.backend.redis.ScriptArguments.ascii;
+
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.Payload;
@@ -11,13 +13,16 @@ import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parses the stream entries of a log. Each commit is one entry, whose id is the {@code epoch-revision} of its last
+ * Parses and encodes the stream entries of a log. Each commit is one entry, whose id is the {@code epoch-revision} of its last
  * change. The only field, {@code c}, holds the record: a header, a line feed and a MessagePack array. The array has the
  * key and payload of each change, followed by the {@linkplain HeaderEncoding change headers} if there are any. Spaces
  * separate the parts of the record header:
@@ -30,6 +35,10 @@ import org.slf4j.LoggerFactory;
  *   <li>the head before the commit
  *   <li>the previous version of each changed entry, in the order of first change
  * </ol>
+ *
+ * <p>A restored commit from another kind of store has arbitrary links. In place of the hash, its record has the digit
+ * {@code f} and the 16 digits of each link. That number exceeds 64 bits, so earlier releases skip the entry instead of
+ * computing wrong versions.
  */
 final class LogEntries {
 
@@ -37,6 +46,10 @@ final class LogEntries {
 
     private static final int PREVIOUS_HEAD_FIELD = 4;
     private static final int FIRST_VERSION_FIELD = 5;
+
+    private static final String LISTED_LINKS = "f";
+    private static final int LINK_DIGITS = 16;
+    private static final int HASH_DIGITS = 14;
 
     private LogEntries() {}
 
@@ -122,7 +135,6 @@ final class LogEntries {
             int dash = id.indexOf('-');
             long epoch = Long.parseLong(id, 0, dash, 10);
             long first = Long.parseLong(id, dash + 1, id.length(), 10) - count + 1;
-            long hash = Versions.link(header[1], 0);
             RequestId request = VersionEncoding.request(header[2]);
             int[] next = {FIRST_VERSION_FIELD};
             Predecessors predecessors = new Predecessors(() -> VersionEncoding.parse(header[next[0]++]));
@@ -134,7 +146,7 @@ final class LogEntries {
                 Cause cause = cause(operation);
                 String key = KeyEncoding.decode(contents.bytes());
                 byte[] payload = contents.bytes();
-                Version version = new Version(epoch, first + i, Versions.link(hash, i));
+                Version version = new Version(epoch, first + i, link(header[1], i));
                 Version resulting = cause == Cause.WRITE ? version : Version.ABSENT;
                 changes.add(new Change(
                         version,
@@ -154,6 +166,64 @@ final class LogEntries {
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MalformedDataException("log entry " + id + " is malformed");
         }
+    }
+
+    private static long link(String links, int index) {
+        if (links.length() <= LINK_DIGITS) {
+            return Versions.link(links, index);
+        }
+        int from = LISTED_LINKS.length() + index * LINK_DIGITS;
+        return Long.parseUnsignedLong(links, from, from + LINK_DIGITS, 16);
+    }
+
+    /** Returns the stream id of a restored commit, its record before the store time, and its record after that time. */
+    static List<byte[]> encode(Version before, List<Change> commit) {
+        Change last = commit.get(commit.size() - 1);
+        StringBuilder operations = new StringBuilder();
+        StringBuilder versions = new StringBuilder(" " + VersionEncoding.text(before));
+        Set<String> keys = new HashSet<>();
+        for (Change change : commit) {
+            operations.append(operation(change));
+            if (keys.add(change.key())) {
+                versions.append(' ').append(VersionEncoding.text(change.previous()));
+            }
+        }
+        return List.of(
+                ascii(last.version().epoch() + "-" + last.version().revision()),
+                ascii(operations + " " + links(commit) + " " + last.request() + " "),
+                body(versions + "\n", commit));
+    }
+
+    private static String links(List<Change> commit) {
+        long first = commit.get(0).version().link();
+        return commit.stream().allMatch(change -> change.version().link() == Versions.link(first, change.index()))
+                ? VersionEncoding.link(first).substring(0, HASH_DIGITS)
+                : commit.stream()
+                        .map(change -> VersionEncoding.link(change.version().link()))
+                        .collect(Collectors.joining("", LISTED_LINKS, ""));
+    }
+
+    private static byte[] body(String restOfHeader, List<Change> commit) {
+        List<Map<String, String>> headers = commit.stream().map(Change::headers).toList();
+        boolean hasHeaders = !headers.stream().allMatch(Map::isEmpty);
+        MessagePack.Pieces body = new MessagePack.Pieces(ascii(restOfHeader), 2 * commit.size() + (hasHeaders ? 1 : 0));
+        for (Change change : commit) {
+            Payload payload = change.payload();
+            body.add(KeyEncoding.encode(change.key()));
+            body.add(payload == null ? new byte[0] : payload.bytes());
+        }
+        if (hasHeaders) {
+            body.add(HeaderEncoding.bytes(headers));
+        }
+        return body.end().get(0);
+    }
+
+    private static char operation(Change change) {
+        return switch (change.cause()) {
+            case WRITE -> change.payload() == null ? 'K' : 'W';
+            case DELETE -> 'D';
+            case EXPIRED -> 'X';
+        };
     }
 
     private static List<Change> withHeaders(List<Change> changes, List<Map<String, String>> headers) {

@@ -69,7 +69,7 @@ final class Names {
                 leases(topic),
                 names(topic),
                 due(slot),
-                key("floor" + tag(slot)),
+                floor(slot),
                 expiring(slot));
         return isCluster() ? append(keys, key("never:{" + topic + "}")) : keys;
     }
@@ -126,6 +126,12 @@ final class Names {
         return key("kv:{" + topic + "}");
     }
 
+    /** Returns the text between the braces of a key that has the form of a state. */
+    String topicOfState(byte[] key) {
+        int from = prefix.length() + "kv:{".length();
+        return new String(key, from, key.length - from - 1, StandardCharsets.US_ASCII);
+    }
+
     byte[] stream(String topic) {
         return key("stream:{" + topic + "}");
     }
@@ -149,6 +155,11 @@ final class Names {
     /** Returns the key of the commits without a confirmed broadcast, sorted by time. */
     byte[] outbox(int slot) {
         return key("outbox" + tag(slot));
+    }
+
+    /** Returns the key of the number that every new epoch exceeds. */
+    byte[] floor(int slot) {
+        return key("floor" + tag(slot));
     }
 
     /** Returns the key of the topics that need a sweep, sorted by due time. */

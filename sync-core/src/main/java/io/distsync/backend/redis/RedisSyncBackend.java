@@ -9,6 +9,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.internal.message.Text;
@@ -88,6 +89,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private final ServerClock clock;
     private final @Nullable Outbox outbox;
     private final DueSlots dueSlots;
+    private final StoreAdmin admin;
     private final Runnable closeClient;
     private final Supplier<CacheStore> cacheStoreFactory;
     private final Set<CacheStore> cacheStores = ConcurrentHashMap.newKeySet();
@@ -112,6 +114,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         outbox =
                 builder.broadcaster == null ? null : new Outbox(topology, names, feeds, builder.broadcaster, scheduler);
         dueSlots = new DueSlots(topology, names, builder.sweep);
+        admin = new RedisStoreAdmin(topology, router, names, dueSlots, maxPayloadBytes);
         Sweeper sweeper = new Sweeper(topology, names, feeds, dueSlots, builder.sweep, settings, outbox, scheduler);
         topology.start();
         if (builder.sweeps) {
@@ -279,6 +282,15 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     @Override
     protected CompletionStage<Optional<Instant>> doReadClock() {
         return clock.read().thenApply(Optional::of);
+    }
+
+    /**
+     * Returns the operations for the inventory, backups and restores. A listing scans all keys of the servers, and fails
+     * while a cluster migrates a slot. Raising the epoch takes as long as a listing of all topics.
+     */
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return checked(admin);
     }
 
     /** Returns a store on the servers of this backend. It opens one more connection to each server. */

@@ -121,7 +121,8 @@ final class Replies {
         return number(reply, 1);
     }
 
-    private static String kind(String topic, List<?> reply) {
+    /** Returns the kind of a reply, unless it reports foreign data. */
+    static String kind(String topic, List<?> reply) {
         if (reply.isEmpty()) {
             throw new MalformedDataException("empty reply");
         }
@@ -137,7 +138,7 @@ final class Replies {
         return kind;
     }
 
-    private static void requireKind(String expected, String topic, List<?> reply) {
+    static void requireKind(String expected, String topic, List<?> reply) {
         String kind = kind(topic, reply);
         if (!kind.equals(expected)) {
             throw unexpected(kind);

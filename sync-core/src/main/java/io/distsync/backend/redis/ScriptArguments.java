@@ -127,6 +127,14 @@ final class ScriptArguments {
         return arguments.toArray();
     }
 
+    static byte[][] peek(String topic, Selection selection, int maxBytes) {
+        ScriptArguments arguments = new ScriptArguments(8);
+        arguments.add(topic);
+        arguments.add(maxBytes);
+        arguments.add(selection);
+        return arguments.toArray();
+    }
+
     /** Returns the arguments of {@code page.lua}. */
     static byte[][] page(String topic, Selection selection) {
         ScriptArguments arguments = new ScriptArguments(8);

@@ -36,10 +36,20 @@ final class Scripts {
         RENEW,
         SWEEP,
         DUE,
-        OUTBOX;
+        OUTBOX,
+        SCAN,
+        DESCRIBE,
+        PEEK,
+        FENCES,
+        LOAD,
+        RAISE;
 
+        /** Returns whether the writes of the script wait for Redis replicas. */
         boolean commits() {
-            return this == COMMIT || this == UPDATE || this == PUT || this == QUEUE || this == APPEND;
+            return switch (this) {
+                case COMMIT, UPDATE, PUT, QUEUE, APPEND, LOAD, RAISE -> true;
+                default -> false;
+            };
         }
 
         private String resource() {
@@ -55,8 +65,17 @@ final class Scripts {
     record Script(String text, String digest) {}
 
     /** The scripts that do not start with {@code topic.lua}. */
-    private static final Set<Kind> STAND_ALONE =
-            EnumSet.of(Kind.UPDATE, Kind.PUT, Kind.QUEUE, Kind.APPEND, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
+    private static final Set<Kind> STAND_ALONE = EnumSet.of(
+            Kind.UPDATE,
+            Kind.PUT,
+            Kind.QUEUE,
+            Kind.APPEND,
+            Kind.PAGE,
+            Kind.RENEW,
+            Kind.DUE,
+            Kind.OUTBOX,
+            Kind.SCAN,
+            Kind.RAISE);
 
     /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
     private static final String HEX = hexTable();

@@ -29,7 +29,8 @@ final class ServerClock {
 
     CompletionStage<Instant> read() {
         return topology.on(slot(), ServerClock::readFrom)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofClock(failure)));
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(Failures.ofQuery("the read of the clock of Redis", failure)));
     }
 
     private int slot() {

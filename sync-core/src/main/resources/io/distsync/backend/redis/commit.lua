@@ -29,6 +29,10 @@ local function saveAndReturn(reply)
   return reply
 end
 
+if S.incarnation == 'none' and redis.call('HGET', S.kv, 'loading') then
+  return {'R', 'a restore has not loaded all of its parts yet'}
+end
+
 -- retries -------------------------------------------------------------------------------------------------------------
 
 local remembered = redis.pcall('HGET', S.young, request)

@@ -30,7 +30,10 @@ if after ~= logStart and not (after == S.absent and select(2, parseVersion(logSt
   local operations, hash = match(commit and commit[2][2] or '', '^(%a+) (%x+)')
   local epoch, last = parseVersion(commit and commit[1] or after)
   local index = #(operations or '') - 1 - (last - tonumber(ARGV[3]))
-  if text(epoch) ~= ARGV[2] or index < 0 or id .. '-' .. hash .. format('%02x', index) ~= after then
+  -- A commit from another kind of store lists its links in place of a hash.
+  local link = index >= 0 and hash
+    and (#hash > 16 and string.sub(hash, 16 * index + 2, 16 * index + 17) or hash .. format('%02x', index))
+  if text(epoch) ~= ARGV[2] or not link or id .. '-' .. link ~= after then
     return {'G', logStart, S.head}
   end
   from = commit[1] == id and '(' .. id or commit[1]

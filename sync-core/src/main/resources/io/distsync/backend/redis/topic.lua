@@ -43,7 +43,7 @@ if stored.err then
   return typeErrorReply(S.kv, 'hash')
 end
 -- The field `info` holds values that rarely change. They follow the layout number in this order:
---   incarnation       the server incarnation that the epoch belongs to
+--   incarnation       the server incarnation that the epoch belongs to, or `none` if the next commit must open an epoch
 --   horizon           the version from which the request memory is complete
 --   generation        the revision after which the younger generation of requests starts
 --   grace             the latest time to which a restart has extended any lease
@@ -75,7 +75,7 @@ if not S.missing then
   if S.incarnation ~= S.ownIncarnation or S.graceIncarnation ~= S.ownIncarnation then
     -- These incarnations had the same data as the current one: docs/adr/0024-a-new-replication-id.md.
     local same = {[S.ownIncarnation] = true, @former@}
-    if not (same[S.incarnation] and same[S.graceIncarnation]) then
+    if not ((same[S.incarnation] or S.incarnation == 'none') and same[S.graceIncarnation]) then
       -- Another node may have detected a new replication id before this node.
       local server, replication = redis.pcall('INFO', 'server'), redis.pcall('INFO', 'replication')
       local run = type(server) == 'string' and match(server, '\nrun_id:(%w+)') or ''
@@ -176,7 +176,7 @@ end
 
 -- log ------------------------------------------------------------------------------------------------------------------
 
--- Opens an epoch that is higher than every known epoch.
+-- Opens an epoch that is higher than every known epoch and than the floor.
 local function openEpoch(known)
   local last = redis.call('XREVRANGE', S.stream, '+', '-', 'COUNT', 1)[1]
   local newest = last and tonumber(match(last[1], '^%d+')) or 0
@@ -184,7 +184,8 @@ local function openEpoch(known)
     redis.call('UNLINK', S.stream) -- the malformed id would block every later entry
     newest = 0
   end
-  S.epoch = math.max(S.now, S.epoch + 1, known + 1, newest + 1)
+  local floor = tonumber(redis.pcall('GET', S.floor)) or 0
+  S.epoch = math.max(S.now, S.epoch + 1, known + 1, newest + 1, floor < S.numberLimit and floor + 1 or 0)
   S.epochPrefix = text(S.epoch) .. '-'
   S.head = S.epochPrefix .. text(S.revision) .. '-' .. (match(S.head, '%x+$') or '0000000000000000')
 end
@@ -192,8 +193,7 @@ end
 -- Starts a new history. If an earlier history has left traces, it may have applied a request that is now retried. The
 -- horizon then rejects such requests as too old.
 local function startHistory(known)
-  local lowest = tonumber(redis.call('GET', S.floor) or 0)
-  openEpoch(math.max(lowest, known))
+  openEpoch(known)
   S.epochChecked = true
   if known > 0 or hasLeftovers() or redis.call('EXISTS', S.kv) == 1 then
     S.horizon = S.epochPrefix .. '0'
@@ -420,13 +420,13 @@ end
 
 -- Returns the page of a selection, and expires ended leases on the way. The page has the head, 1 if more entries
 -- follow, and key, version, payload and lease of each entry. One call expires at most 100 entries of a range and
--- returns about 4 MB of it.
+-- returns about 4 MB of it. The optional `maxBytes` ends the page of a range earlier.
 --
 -- ARGV[at] is one of:
 --   n(one)
 --   k(eys), their number, each key
 --   r(ange), both bounds, limit, direction (a or d), 1 if the range contains the empty key
-local function readPage(at)
+local function readPage(at, maxBytes)
   local kind = ARGV[at]
   if kind == 'n' then
     return {}
@@ -473,7 +473,7 @@ local function readPage(at)
       expired = expired + 1
     end
     if entry.exists then
-      if found == limit or bytes > 4194304 then
+      if found == limit or bytes > 4194304 or maxBytes and bytes >= maxBytes then
         page[2] = 1
         return false
       end

@@ -1,0 +1,72 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.support.KeyEncoding;
+import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Parses the replies of the scripts that {@link RedisStoreAdmin} runs, under the rules of {@link Replies}. */
+final class AdminReplies {
+
+    /** One step of a scan, with the position at which the scan continues. */
+    record ScanStep(String next, List<?> found) {}
+
+    private AdminReplies() {}
+
+    static Optional<TopicDetails> details(String topic, List<?> reply) {
+        Replies.requireKind("D", topic, reply);
+        if (reply.size() == 1) {
+            return Optional.empty();
+        }
+        Version head = Replies.version(reply, 1);
+        Version oldest = Replies.version(reply, 2);
+        long idleMillis = Replies.number(reply, 6);
+        TopicOptions options = new TopicOptions(
+                retention(oldest, head), Replies.number(reply, 7) == 1, idleMillis > 0 ? idleMillis : Long.MAX_VALUE);
+        return Optional.of(new TopicDetails(
+                head, oldest, Replies.number(reply, 3), Replies.number(reply, 4), Replies.number(reply, 5), options));
+    }
+
+    /** Redis does not store the retention. This one keeps the present log even after the largest commit. */
+    private static Retention retention(Version oldest, Version head) {
+        return oldest.revision() == 0
+                ? Retention.everything()
+                : Retention.changes(Math.max(0, head.revision() - oldest.revision()) + Limits.MAX_MUTATIONS);
+    }
+
+    static FenceListing fences(String topic, List<?> reply) {
+        Replies.kind(topic, reply);
+        ScanStep step = scanStep(reply);
+        Map<String, Version> tokens = new HashMap<>();
+        for (int i = 0; i < step.found().size(); i += 2) {
+            String field = KeyEncoding.decode(Replies.bytes(step.found(), i));
+            tokens.put(field.substring(1), Replies.version(step.found(), i + 1));
+        }
+        return new FenceListing(tokens, step.next().equals(ScanCursor.BOUNDARY) ? null : step.next());
+    }
+
+    static ScanStep scanStep(List<?> reply) {
+        if (Replies.text(reply, 0).equals("N")) {
+            String command = Replies.text(reply, 1);
+            throw new RejectedException("Redis refuses " + command + ", which the inventory, backups and restores need;"
+                    + " permit this command for the user: " + Replies.text(reply, 2));
+        }
+        return new ScanStep(Replies.text(reply, 1), Replies.list(reply, 2));
+    }
+
+    /** Returns whether the script applied the part. */
+    static boolean loaded(String topic, List<?> reply) {
+        if (Replies.kind(topic, reply).equals("R")) {
+            throw new RejectedException("topic '" + topic + "': " + Replies.text(reply, 1));
+        }
+        return Replies.number(reply, 1) == 1;
+    }
+}

@@ -1,0 +1,87 @@
+package io.distsync.backend.redis;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.error.OutcomeUnknownException;
+import io.lettuce.core.cluster.SlotHash;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Raises the minimum epoch of all topics. A script reads the floor of its slot only when it opens an epoch, so ordinary
+ * commits pay nothing. This class first raises the floor of every slot, and then makes each existing topic open an epoch
+ * with its next change. A topic that the scan misses is newer than the floors.
+ */
+final class EpochFloors {
+
+    /** The scripts count exactly up to 2^53, and later epochs need room below that. */
+    private static final long MAX_EPOCH = 1L << 52;
+
+    /** The number of scripts in flight. Commits wait behind them on the same connection. */
+    private static final int BATCH = 128;
+
+    private final Topology topology;
+    private final Names names;
+    private final TopicScan scan;
+
+    EpochFloors(Topology topology, Names names, TopicScan scan) {
+        this.topology = topology;
+        this.names = names;
+        this.scan = scan;
+    }
+
+    static void checkEpoch(long epoch) {
+        if (epoch < 0 || epoch > MAX_EPOCH) {
+            throw new IllegalArgumentException(
+                    "an epoch in Redis must be from 0 to " + MAX_EPOCH + ", but is " + epoch);
+        }
+    }
+
+    CompletionStage<Void> raise(long minimum) {
+        long floor = minimum - 1;
+        // The listing reveals a missing permission, and the first script a refusal of writes, while nothing is applied.
+        return scan.list(TopicFilter.ALL, ScanCursor.START, 1, state -> true)
+                .thenCompose(permitted -> run(0, floor, names.floor(0)).exceptionally(failure -> {
+                    throw Failures.ofWrite("a request to raise the epoch", failure);
+                }))
+                .thenCompose(first -> raiseSlots(1, floor)
+                        .thenCompose(raised -> endEpochs(ScanCursor.START, floor))
+                        .exceptionallyCompose(EpochFloors::incomplete));
+    }
+
+    private CompletionStage<Void> raiseSlots(int from, long floor) {
+        int to = Math.min(from + BATCH, names.isCluster() ? SlotHash.SLOT_COUNT : 1);
+        return from >= to
+                ? completedFuture(null)
+                : Stages.all(IntStream.range(from, to).boxed().toList(), slot -> run(slot, floor, names.floor(slot)))
+                        .thenCompose(raised -> raiseSlots(to, floor));
+    }
+
+    private CompletionStage<Void> endEpochs(ScanCursor from, long floor) {
+        return scan.list(TopicFilter.ALL, from, BATCH, TopicScan.State::continuesItsEpoch)
+                .thenCompose(page -> Stages.all(page.topics(), topic -> endEpoch(topic, floor))
+                        .thenCompose(ended -> page.next() == null
+                                ? completedFuture(null)
+                                : endEpochs(ScanCursor.parse(page.next()), floor)));
+    }
+
+    private CompletionStage<List<?>> endEpoch(String topic, long floor) {
+        int slot = names.slot(topic);
+        return run(slot, floor, names.floor(slot), names.state(topic));
+    }
+
+    private CompletionStage<List<?>> run(int slot, long floor, byte[]... keys) {
+        byte[][] arguments = {ScriptArguments.ascii(floor)};
+        return topology.on(slot, server -> server.run(Kind.RAISE, keys, arguments));
+    }
+
+    private static CompletionStage<Void> incomplete(Throwable failure) {
+        Throwable cause = Failures.unwrap(failure);
+        return CompletableFuture.failedFuture(new OutcomeUnknownException(
+                "the epoch may have been raised for only some topics; repeat the call: " + cause.getMessage(), cause));
+    }
+}

@@ -1,0 +1,109 @@
+package io.distsync.backend.redis;
+
+import static io.distsync.backend.redis.ScriptArguments.ascii;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Payload;
+import io.distsync.backend.TopicPart;
+import io.distsync.backend.support.KeyEncoding;
+import io.distsync.error.RejectedException;
+import io.distsync.internal.backend.VersionEncoding;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Encodes a part for {@code load.lua}. Redis does not roll a script back, so this class rejects what would fail there. */
+final class LoadScript {
+
+    private LoadScript() {}
+
+    static byte[][] arguments(TopicPart part, int maxPayloadBytes) {
+        checkSize(part, maxPayloadBytes);
+        EpochFloors.checkEpoch(part.head().epoch());
+        List<byte[]> arguments = new ArrayList<>(List.of(
+                ascii(part.topic()),
+                ascii(part.index()),
+                ascii(part.last() ? 1 : 0),
+                ascii(ScriptArguments.idle(part.options())),
+                VersionEncoding.bytes(part.position()),
+                VersionEncoding.bytes(part.head())));
+        addList(arguments, log(part).stream());
+        addList(arguments, part.entries().stream().flatMap(LoadScript::fields));
+        addList(arguments, named(part.entries().stream().map(Entry::key)).flatMap(key -> Stream.of(ascii(0), key)));
+        addList(arguments, part.removedKeys().stream().flatMap(key -> Stream.of(field('v', key), field('p', key))));
+        addList(arguments, named(part.removedKeys().stream()));
+        addList(
+                arguments,
+                part.fences().entrySet().stream()
+                        .flatMap(fence ->
+                                Stream.of(field('f', fence.getKey()), VersionEncoding.bytes(fence.getValue()))));
+        return arguments.toArray(byte[][]::new);
+    }
+
+    private static void checkSize(TopicPart part, int maxPayloadBytes) {
+        long bytes = Stream.<Payload>concat(
+                        part.entries().stream().map(Entry::payload),
+                        part.log().stream().map(Change::payload).filter(Objects::nonNull))
+                .mapToLong(payload -> payload.bytes().length)
+                .sum();
+        if (bytes > maxPayloadBytes) {
+            throw new IllegalArgumentException("payloads of a part may have at most " + maxPayloadBytes
+                    + " bytes, but this one for topic '" + part.topic() + "' has " + bytes);
+        }
+    }
+
+    private static List<byte[]> log(TopicPart part) {
+        List<byte[]> arguments = new ArrayList<>();
+        List<Change> commit = new ArrayList<>();
+        Version before = part.position();
+        for (Change change : part.log()) {
+            checkOrder(part.topic(), before, commit, change);
+            commit.add(part.options().logPayloads() ? change : change.withoutPayload());
+            if (change.endsCommit()) {
+                arguments.addAll(LogEntries.encode(before, commit));
+                before = change.version();
+                commit.clear();
+            }
+        }
+        return arguments;
+    }
+
+    /** A record stores only the id of its last change, so the changes of a commit must share an epoch and have no gaps. */
+    private static void checkOrder(String topic, Version before, List<Change> commit, Change next) {
+        Version at = commit.isEmpty() ? before : commit.get(commit.size() - 1).version();
+        Version version = next.version();
+        boolean follows = version.epoch() == at.epoch()
+                ? version.revision() == at.revision() + 1
+                : version.epoch() > at.epoch() && commit.isEmpty();
+        if (!follows || next.previousLink() != at.link() || next.index() != commit.size()) {
+            throw new RejectedException(
+                    "change " + version + " in a part for topic '" + topic + "' does not follow " + at);
+        }
+    }
+
+    private static Stream<byte[]> fields(Entry entry) {
+        return Stream.of(
+                field('v', entry.key()),
+                VersionEncoding.bytes(entry.version()),
+                field('p', entry.key()),
+                entry.payload().bytes());
+    }
+
+    private static byte[] field(char kind, String name) {
+        return KeyEncoding.encode(kind + name);
+    }
+
+    /** Returns the keys that belong in the name index. */
+    private static Stream<byte[]> named(Stream<String> keys) {
+        return keys.filter(key -> !key.isEmpty()).map(KeyEncoding::encode);
+    }
+
+    private static void addList(List<byte[]> arguments, Stream<byte[]> elements) {
+        List<byte[]> list = elements.toList();
+        arguments.add(ascii(list.size()));
+        arguments.addAll(list);
+    }
+}

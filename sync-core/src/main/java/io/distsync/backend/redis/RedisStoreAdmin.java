@@ -1,0 +1,95 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
+import io.distsync.backend.redis.Scripts.Kind;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the scripts for the inventory, backups and restores (ADR 0011). */
+final class RedisStoreAdmin implements StoreAdmin {
+
+    /** Redis copies each field that a scan visits, and half of the fields of a state are payloads. */
+    private static final int MAX_FIELDS_PER_STEP = 256;
+
+    private final TopicRouter router;
+    private final Names names;
+    private final DueSlots dueSlots;
+    private final TopicScan scan;
+    private final EpochFloors floors;
+    private final int maxPayloadBytes;
+
+    RedisStoreAdmin(Topology topology, TopicRouter router, Names names, DueSlots dueSlots, int maxPayloadBytes) {
+        this.router = router;
+        this.names = names;
+        this.dueSlots = dueSlots;
+        this.maxPayloadBytes = maxPayloadBytes;
+        scan = new TopicScan(topology, names);
+        floors = new EpochFloors(topology, names, scan);
+    }
+
+    @Override
+    public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+        return scan.list(filter, ScanCursor.parse(cursor), limit, TopicScan.State::hasChangeOrFence);
+    }
+
+    @Override
+    public CompletionStage<Optional<TopicDetails>> describe(String topic) {
+        byte[][] arguments = {ScriptArguments.ascii(topic)};
+        return router.runIdempotent(Kind.DESCRIBE, topic, arguments, reply -> AdminReplies.details(topic, reply));
+    }
+
+    @Override
+    public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        byte[][] arguments = ScriptArguments.peek(topic, selection, maxBytes);
+        return router.runIdempotent(Kind.PEEK, topic, arguments, reply -> Replies.read(topic, reply));
+    }
+
+    @Override
+    public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
+        byte[][] arguments = {
+            ScriptArguments.ascii(topic),
+            ScriptArguments.ascii(ScanCursor.parsePosition(cursor)),
+            ScriptArguments.ascii(Math.min(limit, MAX_FIELDS_PER_STEP))
+        };
+        return router.runIdempotent(Kind.FENCES, topic, arguments, reply -> AdminReplies.fences(topic, reply));
+    }
+
+    @Override
+    public CompletionStage<Boolean> load(TopicPart part) {
+        String topic = part.topic();
+        byte[][] arguments = LoadScript.arguments(part, maxPayloadBytes);
+        return announceIdleTime(part)
+                .thenCompose(announced -> router.sendCommit(
+                        topic,
+                        server -> server.run(Kind.LOAD, names.keys(topic), arguments)
+                                .thenApply(reply -> AdminReplies.loaded(topic, reply))));
+    }
+
+    /** Makes the nodes sweep the slot of a topic that can become idle. */
+    private CompletionStage<Void> announceIdleTime(TopicPart part) {
+        long idleMillis = part.options().idleMillis();
+        if (!part.last() || idleMillis == Long.MAX_VALUE) {
+            return CompletableFuture.completedFuture(null);
+        }
+        int slot = names.slot(part.topic());
+        dueSlots.expect(slot, idleMillis);
+        return dueSlots.announce(slot).exceptionally(failure -> {
+            throw Failures.ofRead(part.topic(), failure);
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> raiseEpoch(long minimum) {
+        EpochFloors.checkEpoch(minimum);
+        return floors.raise(minimum);
+    }
+}

@@ -1,0 +1,62 @@
+package io.distsync.backend.redis;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of a listing of topics. It contains no state of a node, so any node can continue the listing.
+ *
+ * @param layout the {@linkplain Primaries#layout() layout} for which {@code primary} is valid
+ * @param primary the index of the server that is being scanned
+ * @param position the position on that server, as {@code common.lua} defines it
+ */
+record ScanCursor(String layout, int primary, String position) {
+
+    /** The position at the start and at the end of a scan. */
+    static final String BOUNDARY = "0";
+
+    static final ScanCursor START = new ScanCursor("0", 0, BOUNDARY);
+
+    private static final Pattern POSITION = Pattern.compile("0|[0-9a-f]{12}-\\d{1,19}");
+    private static final Pattern CURSOR = Pattern.compile("([0-9a-f]{1,16})\\.(\\d{1,5})\\.(" + POSITION + ")");
+
+    /** Parses the cursor of a listing of topics. */
+    static ScanCursor parse(@Nullable String cursor) {
+        if (cursor == null) {
+            return START;
+        }
+        Matcher parts = match(CURSOR, cursor);
+        return new ScanCursor(parts.group(1), Integer.parseInt(parts.group(2)), parts.group(3));
+    }
+
+    /** Parses the cursor of a listing of fences, which is only a position. */
+    static String parsePosition(@Nullable String cursor) {
+        return cursor == null ? BOUNDARY : match(POSITION, cursor).group();
+    }
+
+    private static Matcher match(Pattern pattern, String cursor) {
+        Matcher parts = pattern.matcher(cursor);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("the cursor is malformed; pass the one that the previous page returned");
+        }
+        return parts;
+    }
+
+    /** Returns this cursor if it is valid for the primaries. Otherwise the listing starts again. */
+    ScanCursor on(Primaries primaries) {
+        return layout.equals(primaries.layout())
+                        && primary < primaries.servers().size()
+                ? this
+                : new ScanCursor(primaries.layout(), 0, BOUNDARY);
+    }
+
+    /** Returns the cursor after a step that has ended at the given position. */
+    ScanCursor advance(String next) {
+        return new ScanCursor(layout, next.equals(BOUNDARY) ? primary + 1 : primary, next);
+    }
+
+    String text() {
+        return layout + "." + primary + "." + position;
+    }
+}
