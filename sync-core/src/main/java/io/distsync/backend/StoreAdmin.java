@@ -49,7 +49,8 @@ public interface StoreAdmin {
      * <p>The store counts the parts of a topic until the last one. It applies the part whose index is next, and part 0 only to a
      * topic that {@link #describe} does not find. It ignores an earlier part, and every part for a topic that exists and is not
      * being loaded. A restore can therefore repeat its parts, and a delayed one cannot overwrite a later commit. A part that
-     * skips an index fails with {@link io.distsync.error.RejectedException}.
+     * skips an index or does not continue the loaded log fails with {@link io.distsync.error.RejectedException}, and so does a
+     * commit to a topic that is being loaded.
      *
      * <p>After the last part, the topic behaves as if the store had written it. Its next change continues the revisions and
      * links, in an epoch above that of the head. The store does not remember the request ids of the loaded log.

@@ -277,6 +277,19 @@ abstract class LoadCases {
     }
 
     @Test
+    @DisplayName("B80: a commit is rejected while its topic is being loaded")
+    void commitDuringALoadIsRejected(TopicUnderTest topic, AdminUnderTest admin) {
+        SourceTopic source = threeCommits(topic, EVERYTHING);
+        admin.loadAll(List.of(source.logPart(0, 0, 1)));
+        topic.head();
+
+        assertThatThrownBy(() -> topic.put("own", "1")).isInstanceOf(RejectedException.class);
+
+        admin.loadAll(List.of(source.last(1, 1)));
+        source.assertLoaded(admin, 0);
+    }
+
+    @Test
     @Needs(TIME)
     @DisplayName("B80: the idle time of a loaded topic starts with its last part")
     void idleTimeStartsWithTheLastPart(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {

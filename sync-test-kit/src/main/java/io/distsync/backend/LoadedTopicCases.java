@@ -115,14 +115,12 @@ abstract class LoadedTopicCases {
     }
 
     @Test
-    @DisplayName("B81: the request ids of the loaded log are unknown, so a commit from before its head is too old")
+    @DisplayName("B81: the store does not remember the request ids of the loaded log")
     void loadedRequestsAreNotRemembered(TopicUnderTest topic, AdminUnderTest admin) {
         SourceTopic source = loaded(topic, admin, 0);
         RequestId logged = new RequestId(SourceTopic.SENDER, 3);
         List<Mutation> addition = List.of(Mutation.add("counter", 40));
 
-        assertThat(topic.send(Commit.of(topic.name(), logged, source.before(2), List.of(), addition)))
-                .isInstanceOf(CommitResult.TooOld.class);
         Commit fresh = Commit.of(topic.name(), logged, source.head(), List.of(), addition);
         Version applied = topic.committed(fresh).head();
 

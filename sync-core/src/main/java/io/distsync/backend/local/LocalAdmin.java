@@ -10,6 +10,7 @@ import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.backend.support.TopicStores;
+import io.distsync.version.Limits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,9 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
 
     @Override
     public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+        if (cursor != null && !Limits.isTopic(cursor)) {
+            throw new IllegalArgumentException("the cursor is malformed; pass the one of the previous page");
+        }
         return CompletableFuture.completedFuture(topics.list(
                 filter, cursor, limit, topic -> backend.inExisting(topic, false, store -> !store.isUnused())));
     }
