@@ -2,8 +2,10 @@ package io.distsync.backend.support;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
+import io.distsync.backend.TopicPart;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +126,18 @@ final class Footprint {
             return put.key(0);
         }
         return mutation instanceof Mutation.Add add ? add.key() : ((Mutation.Delete) mutation).key();
+    }
+
+    /** Returns the size of the entries and the log of a part. */
+    static long sizeOf(TopicPart part) {
+        long size = 0;
+        for (Change change : part.log()) {
+            size += sizeOf(change);
+        }
+        for (Entry entry : part.entries()) {
+            size += sizeOf(entry.key(), entry.payload(), Map.of());
+        }
+        return size;
     }
 
     private static long sizeOf(List<@Nullable Change> outcomes) {

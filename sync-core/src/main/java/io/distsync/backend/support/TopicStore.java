@@ -94,7 +94,7 @@ public final class TopicStore {
     /** Created by the first estimate, because measuring encodes each payload. */
     private @Nullable Footprint footprint;
 
-    private final Version horizon;
+    private Version horizon;
     private TopicOptions options = TopicOptions.defaults();
     private long nowMillis;
     private long lastUsedMillis;
@@ -222,6 +222,14 @@ public final class TopicStore {
         }
         long newest = revision + commit.mutations().size();
         return footprint().growth(commit, log.countExpendable(commit.options().retention(), newest, now));
+    }
+
+    /**
+     * Returns how much loading a part would raise {@link #estimateBytes} at most. The result is 0 for a part that the store
+     * ignores. The call changes nothing.
+     */
+    public long estimateGrowth(TopicPart part) {
+        return ignores(part) ? 0 : Footprint.sizeOf(part);
     }
 
     /**
@@ -449,9 +457,8 @@ public final class TopicStore {
     /** Implements {@link StoreAdmin#load} for {@link TopicStores#load}. */
     boolean load(TopicPart part, long now) {
         NavigableMap<String, Version> tokens = fences == null ? new TreeMap<>() : fences;
-        long loaded =
-                tokens.getOrDefault(TopicLoader.PARTS_FENCE, Version.ABSENT).revision();
-        if (loading ? part.index() < loaded : !isUnused()) {
+        long loaded = countLoadedParts();
+        if (ignores(part)) {
             return false;
         }
         if (part.index() != loaded || (log.size() > 0 && !part.position().equals(head()))) {
@@ -474,6 +481,7 @@ public final class TopicStore {
         epoch = part.head().epoch();
         revision = part.head().revision();
         link = part.head().link();
+        horizon = revision == 0 ? Version.ABSENT : head(); // the request ids of the loaded changes are unknown
         loadEntries(part);
         tokens.putAll(part.fences());
         tokens.put(TopicLoader.PARTS_FENCE, new Version(0, loaded + 1, 0));
@@ -489,6 +497,16 @@ public final class TopicStore {
             estimateBytes();
         }
         return true;
+    }
+
+    private boolean ignores(TopicPart part) {
+        return loading ? part.index() < countLoadedParts() : !isUnused();
+    }
+
+    private long countLoadedParts() {
+        return fences == null
+                ? 0
+                : fences.getOrDefault(TopicLoader.PARTS_FENCE, Version.ABSENT).revision();
     }
 
     private void loadEntries(TopicPart part) {

@@ -5,6 +5,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.TopicPart;
 import io.distsync.error.RejectedException;
 import java.util.List;
 
@@ -58,7 +59,7 @@ sealed interface Command<R> {
         }
     }
 
-    /** Takes the place of a commit that the leader did not admit, and fails it. Requires format 2. */
+    /** Takes the place of a commit or a load that the leader did not admit, and fails it. Requires format 2. */
     record Reject(String reason) implements Command<CommitResult> {
 
         @Override
@@ -73,6 +74,24 @@ sealed interface Command<R> {
         @Override
         public Long applyTo(Topics topics) {
             return topics.trim(names);
+        }
+    }
+
+    /** Stores a part of a restored topic, and returns whether it was applied. Requires format 2. */
+    record Load(TopicPart part) implements Command<Boolean> {
+
+        @Override
+        public Boolean applyTo(Topics topics) {
+            return topics.load(part);
+        }
+    }
+
+    /** Gives all later changes at least this epoch, and returns the epoch that is then open. Requires format 2. */
+    record RaiseEpoch(long minimum) implements Command<Long> {
+
+        @Override
+        public Long applyTo(Topics topics) {
+            return topics.raiseEpoch(minimum);
         }
     }
 

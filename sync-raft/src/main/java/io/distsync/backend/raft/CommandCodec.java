@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
@@ -9,6 +10,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 
 /** The stored form of commands. The tags are part of the log format and must keep their meaning. */
 final class CommandCodec {
@@ -36,6 +38,10 @@ final class CommandCodec {
                 out.number('T').list(trim.names(), out::text);
             } else if (command instanceof Command.Digest) {
                 out.number('D');
+            } else if (command instanceof Command.Load load) {
+                writePart(out.number('P'), load.part());
+            } else if (command instanceof Command.RaiseEpoch raise) {
+                out.number('M').number(raise.minimum());
             } else {
                 out.number('S').list(((Command.Sweep) command).names(), out::text);
             }
@@ -54,6 +60,8 @@ final class CommandCodec {
             case 'X' -> new Command.Reject(in.text());
             case 'T' -> new Command.Trim(in.list(in::text));
             case 'D' -> new Command.Digest();
+            case 'P' -> new Command.Load(readPart(in));
+            case 'M' -> new Command.RaiseEpoch(in.number());
             default -> throw Decoder.unknown("command", tag);
         };
     }
@@ -79,6 +87,30 @@ final class CommandCodec {
                 readSelection(in),
                 readOptions(in),
                 in.list(() -> in.map(in::text)));
+    }
+
+    private static void writePart(Encoder out, TopicPart part) {
+        out.text(part.topic()).number(part.index()).flag(part.last());
+        writeOptions(out, part.options());
+        out.version(part.position());
+        out.list(part.log(), change -> StateSnapshot.writeChange(out, change));
+        out.list(
+                part.entries(),
+                entry -> out.text(entry.key()).bytes(entry.payload().bytes()).version(entry.version()));
+        out.list(part.removedKeys(), out::text).map(part.fences(), out::version);
+    }
+
+    private static TopicPart readPart(Decoder in) {
+        return new TopicPart(
+                in.text(),
+                in.number(),
+                in.flag(),
+                readOptions(in),
+                in.version(),
+                in.list(() -> StateSnapshot.readChange(in)),
+                in.list(() -> new Entry(in.text(), Payload.ofBytes(in.bytes()), in.version(), null)),
+                in.list(in::text),
+                in.map(in::version));
     }
 
     private static void writeCheck(Encoder out, Check check) {

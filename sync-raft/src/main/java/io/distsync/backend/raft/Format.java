@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * The formats of the replicated state. Format 2 adds the commands {@link Command.OpenEpoch}, {@link Command.Reject}, {@link
- * Command.Trim} and {@link Command.Digest}, and topics whose changes have several epochs. A cluster stays at format 1
- * until all its members can read format 2; see {@link LeaderDuties}.
+ * Command.Trim}, {@link Command.Digest}, {@link Command.Load} and {@link Command.RaiseEpoch}, and topics whose changes have
+ * several epochs. A cluster stays at format 1 until all its members can read format 2; see {@link LeaderDuties}.
  */
 final class Format {
 

@@ -103,9 +103,7 @@ final class Leadership {
         Quota.Reservation reservation = quota.newReservation();
         List<byte[]> admitted = new ArrayList<>(proposal.commands());
         for (int i = 0; i < admitted.size(); i++) {
-            String refusal = commands.get(i) instanceof Command.Write write
-                    ? reservation.admit(write.commit(), group.topics(), now)
-                    : null;
+            String refusal = reservation.admit(commands.get(i), group.topics(), now);
             if (refusal != null) {
                 admitted.set(i, CommandCodec.encode(new Command.Reject(refusal)));
             }

@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.TopicStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,25 +83,42 @@ final class Quota {
 
         private long bytes;
 
-        /** Returns {@code null} if the leader may append the commit, and otherwise the reason. */
+        /** Returns {@code null} if the leader may append the command, and otherwise the reason. */
         @Nullable
-        String admit(Commit commit, Topics topics, long nowMillis) {
+        String admit(Command<?> command, Topics topics, long nowMillis) {
             if (topics.format() < Format.CURRENT) {
                 return null; // a member could not read the rejection
             }
             long reserved = reservedBytes.get(); // before the size, so that no applied commit is missing from both
             long used = reserved + topics.bytes();
-            long growth = topics.inspect(commit.topic(), store -> store.estimateGrowth(commit, nowMillis));
-            if (growth <= 0) {
-                return null;
+            long growth = 0;
+            if (command instanceof Command.Write write) {
+                Commit commit = write.commit();
+                growth = topics.inspect(commit.topic(), store -> store.estimateGrowth(commit, nowMillis));
+                if (exceeds(used, growth) && !topics.inspect(commit.topic(), store -> isExempt(commit, store))) {
+                    return refusal("the commit to", commit.topic(), used + growth) + " or delete data";
+                }
+            } else if (command instanceof Command.Load load) {
+                TopicPart part = load.part();
+                growth = topics.inspect(part.topic(), store -> store.estimateGrowth(part));
+                if (exceeds(used, growth)) {
+                    return refusal("the restore of", part.topic(), used + growth);
+                }
             }
-            if (used + growth > limitBytes && !topics.inspect(commit.topic(), store -> isExempt(commit, store))) {
-                return "the commit to topic '" + commit.topic() + "' would raise the Raft state to " + (used + growth)
-                        + " bytes, above its quota of " + limitBytes + " bytes; raise the quota or delete data";
+            if (growth > 0) {
+                bytes += growth;
+                reservedBytes.addAndGet(growth);
             }
-            bytes += growth;
-            reservedBytes.addAndGet(growth);
             return null;
+        }
+
+        private boolean exceeds(long used, long growth) {
+            return growth > 0 && used + growth > limitBytes;
+        }
+
+        private String refusal(String operation, String topic, long size) {
+            return operation + " topic '" + topic + "' would raise the Raft state to " + size
+                    + " bytes, above its quota of " + limitBytes + " bytes; raise the quota";
         }
 
         void release() {

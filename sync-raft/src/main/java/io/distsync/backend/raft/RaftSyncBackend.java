@@ -11,6 +11,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.message.Text;
@@ -111,6 +112,15 @@ public final class RaftSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<Optional<Instant>> readClock() {
         return client.readClock();
+    }
+
+    /**
+     * Returns the operations for the inventory, backups and restores. The cluster rejects a restore until all its members have
+     * run a release that supports it.
+     */
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return client.admin();
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Admits the calls of one member, and turns its applied log entries into results and a feed. It outlives the server. */
@@ -34,6 +35,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     private final Settings settings;
     private final Router router;
     private final EventLoop loop = EventLoop.start("distsync-raft");
+    private final EventLoop scanner = EventLoop.start("distsync-raft-scan");
     private final TimeSource clock = TimeSource.system();
     private final Proposer proposer;
     private final ReadBarrier barrier;
@@ -106,6 +108,11 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         return outage != null
                 ? unavailable(outage)
                 : reads.start(result -> loop.execute(() -> barrier.submit(deadline, result)));
+    }
+
+    @Override
+    public <R> CompletionStage<R> scan(Supplier<R> read) {
+        return reads.start(result -> result.completeAsync(read, scanner));
     }
 
     /** Catches up first, because a member that is starting or was removed does not know the current voters. */
@@ -233,6 +240,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     public void close() {
         reads.close();
         writes.close();
+        scanner.close();
         loop.close();
     }
 }

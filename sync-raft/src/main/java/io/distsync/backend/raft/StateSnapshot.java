@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.util.MD5FileUtil;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * An unchanging copy of the {@link Topics}, and its stored form. Equal states have equal bytes.
  *
  * @param index the last log entry with a proposal
- * @param epochs the entry and the value of each {@link Command.OpenEpoch}, oldest first; empty in a state of format 1
+ * @param epochs the index and the epoch of each entry that opened one, oldest first; empty in a state of format 1
  */
 record StateSnapshot(
         long index,
@@ -77,11 +78,12 @@ record StateSnapshot(
 
     private static void writeTopic(Encoder out, TopicImage topic) {
         out.version(topic.base());
-        out.list(topic.log(), commit -> writeCommit(out, commit));
+        List<Change> logged = new ArrayList<>();
+        out.list(topic.log(), commit -> writeCommit(out, commit, logged));
         out.text(topic.topic()).version(topic.horizon());
         CommandCodec.writeOptions(out, topic.options());
         out.number(topic.nowMillis()).number(topic.lastUsedMillis());
-        out.list(topic.entries(), item -> writeItem(out, item, topic));
+        out.list(topic.entries(), item -> writeItem(out, item, topic.base(), logged));
         out.map(topic.fences(), out::version);
     }
 
@@ -101,8 +103,13 @@ record StateSnapshot(
                 in.map(in::version));
     }
 
-    private static void writeCommit(Encoder out, TopicImage.LoggedCommit commit) {
-        out.list(commit.outcomes(), outcome -> out.optional(outcome, change -> writeChange(out, change)));
+    private static void writeCommit(Encoder out, TopicImage.LoggedCommit commit, List<Change> logged) {
+        out.list(
+                commit.outcomes(),
+                outcome -> out.optional(outcome, change -> {
+                    writeChange(out, change);
+                    logged.add(change);
+                }));
         out.number(commit.digest()).number(commit.millis());
     }
 
@@ -118,13 +125,17 @@ record StateSnapshot(
         return new TopicImage.LoggedCommit(Arrays.asList(outcomes), in.number(), in.number());
     }
 
-    /** Refers to a change that is still in the log by its position, so each payload exists once on disk and in memory. */
-    private static void writeItem(Encoder out, TopicImage.Item item, TopicImage topic) {
-        long position = topic.isLoading()
-                ? 0
-                : Math.max(0, item.written().version().revision() - topic.base().revision());
-        out.number(position);
-        if (position == 0) {
+    /**
+     * Refers to a change that is still in the log by its position, so each payload exists once on disk and in memory. The log of
+     * a restored topic may lack the change at that position.
+     */
+    private static void writeItem(Encoder out, TopicImage.Item item, Version base, List<Change> logged) {
+        long position = item.written().version().revision() - base.revision();
+        boolean isLogged = position > 0
+                && position <= logged.size()
+                && Objects.equals(logged.get((int) position - 1), item.written());
+        out.number(isLogged ? position : 0);
+        if (!isLogged) {
             writeChange(out, item.written());
         }
         out.optional(
@@ -140,7 +151,7 @@ record StateSnapshot(
                 : new TopicImage.Item(written, null, Long.MAX_VALUE);
     }
 
-    private static void writeChange(Encoder out, Change change) {
+    static void writeChange(Encoder out, Change change) {
         out.version(change.version()).number(change.previousLink());
         out.text(change.key()).version(change.previous());
         out.optional(change.payload(), payload -> out.bytes(payload.bytes()));
@@ -149,7 +160,7 @@ record StateSnapshot(
         out.number(change.index()).number(change.count()).map(change.headers(), out::text);
     }
 
-    private static Change readChange(Decoder in) {
+    static Change readChange(Decoder in) {
         return new Change(
                 in.version(),
                 in.number(),

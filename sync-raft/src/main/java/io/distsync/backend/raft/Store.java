@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The replicated state as a {@link StoreClient} uses it. All methods are thread-safe and do not block. */
 interface Store {
@@ -29,6 +30,9 @@ interface Store {
 
     /** Completes with a state that contains every write that completed before this call. */
     CompletionStage<ReadBarrier.Current> current();
+
+    /** Runs a long read on another thread than the event loop, where it would delay the results of commits. */
+    <R> CompletionStage<R> scan(Supplier<R> read);
 
     /** Reads the wall clock that a majority of the voters vouches for; see {@link ClockRule}. */
     CompletionStage<Optional<Instant>> readClock();

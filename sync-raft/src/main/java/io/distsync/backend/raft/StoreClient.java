@@ -11,6 +11,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.OutcomeUnknownException;
@@ -31,11 +32,13 @@ final class StoreClient extends AbstractSyncBackend {
 
     private final Store store;
     private final Subscriptions subscriptions;
+    private final StoreAdmin admin;
 
     StoreClient(Store store) {
         super(store.info(), store.loop().scheduler());
         this.store = store;
         this.subscriptions = new Subscriptions(store.loop());
+        this.admin = new RaftStoreAdmin(store);
         store.attach(subscriptions);
     }
 
@@ -91,6 +94,11 @@ final class StoreClient extends AbstractSyncBackend {
     }
 
     @Override
+    public Optional<StoreAdmin> admin() {
+        return checked(admin);
+    }
+
+    @Override
     public BackendInfo info() {
         return store.info();
     }
@@ -101,7 +109,7 @@ final class StoreClient extends AbstractSyncBackend {
     }
 
     /** Returns a stage that fails with the bare exception. Cancelling it does not affect the store. */
-    private static <R> CompletionStage<R> isolate(CompletionStage<R> operation) {
+    static <R> CompletionStage<R> isolate(CompletionStage<R> operation) {
         CompletableFuture<R> result = new CompletableFuture<>();
         operation.whenComplete((value, failure) -> {
             if (failure == null) {

@@ -8,10 +8,12 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
-import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.backend.support.TopicImage;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,8 @@ import org.slf4j.LoggerFactory;
  * <p>Subscriptions are not in the log, so dropping an idle topic takes two sweeps. The first marks the topic. A member
  * that follows it then reads it through the log, which removes the mark. The second sweep drops a topic that has been
  * marked for {@link #IDLE_GRACE}.
+ *
+ * <p>The class exceeds 400 lines because all commands and queries share one monitor and one account of the memory.
  */
 final class Topics {
 
@@ -186,11 +191,42 @@ final class Topics {
 
     /** Returns an epoch above all stored ones. The wall clock also raises it above those of a lost history. */
     long openEpoch() {
-        long epoch = stores.openEpoch(wallMillis);
+        return recordEpoch(stores.openEpoch(wallMillis));
+    }
+
+    long raiseEpoch(long minimum) {
+        long opened = stores.epochs().opened();
+        stores.raiseEpoch(minimum);
+        return minimum > opened ? recordEpoch(minimum) : opened;
+    }
+
+    private long recordEpoch(long epoch) {
         List<Lineage> earlier = epochs;
         epochs = Stream.concat(earlier.stream(), Stream.of(new Lineage(applyingIndex, epoch)))
                 .toList();
         return epoch;
+    }
+
+    /**
+     * Loads a part. The topic continues in the open epoch and not in that of the wall clock, because a snapshot holds only the
+     * open epoch and the loaded head.
+     */
+    boolean load(TopicPart part) {
+        TopicStore unused = stores.find(part.topic());
+        if (unused != null && unused.isUnused()) {
+            bytes -= TOPIC_BYTES + unused.estimateBytes();
+            stores.dropIfUnused(unused);
+            idleSince.remove(part.topic());
+        }
+        raiseEpoch(Math.max(part.head().epoch(), stores.epochs().dropped()) + 1);
+        TopicStore existing = stores.find(part.topic());
+        TopicStore store = existing != null ? existing : stores.open(part.topic(), 0);
+        long before = existing != null ? store.estimateBytes() : -TOPIC_BYTES;
+        try {
+            return stores.load(store, part, logMillis);
+        } finally {
+            account(store, before);
+        }
     }
 
     long trim(List<String> names) {
@@ -297,6 +333,17 @@ final class Topics {
         return function.apply(store != null ? store : new TopicStore(topic, 1, Version.ABSENT, changes -> {}));
     }
 
+    /** Evaluates a function that does not change the store, or returns the fallback if the topic is absent. */
+    synchronized <R> R inspect(String topic, R ifAbsent, Function<TopicStore, R> function) {
+        TopicStore store = stores.find(topic);
+        return store == null ? ifAbsent : function.apply(store);
+    }
+
+    /** Lists topics. The call may take long, but it holds the monitor for only one topic at a time. */
+    TopicListing list(TopicFilter filter, @Nullable String cursor, int limit) {
+        return stores.list(filter, cursor, limit, topic -> inspect(topic, false, store -> !store.isUnused()));
+    }
+
     int size() {
         return stores.all().size();
     }
@@ -323,16 +370,9 @@ final class Topics {
         }
         List<Entry> entries = store.image().entries().stream()
                 .filter(item -> item.deadlineMillis() > logMillis)
-                .map(Topics::toEntry)
+                .map(item -> requireNonNull(store.find(item.written().key())))
                 .toList();
         return new Page(store.head(), entries, false);
-    }
-
-    private static Entry toEntry(TopicImage.Item item) {
-        Change written = item.written();
-        LeaseRule.Set lease = item.lease();
-        return new Entry(
-                written.key(), requireNonNull(written.payload()), written.version(), lease == null ? null : lease.id());
     }
 
     /** Returns the sweep that the leader should propose at a log time, if any. */

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,11 @@ final class FaultyStore implements Store, Store.Feed {
     @Override
     public CompletionStage<ReadBarrier.Current> current() {
         return cutSince == null ? member.current() : failedFuture(new BackendUnavailableException("injected outage"));
+    }
+
+    @Override
+    public <R> CompletionStage<R> scan(Supplier<R> read) {
+        return member.scan(read);
     }
 
     @Override

@@ -2,8 +2,11 @@ package io.distsync.backend.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
@@ -11,6 +14,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
@@ -37,6 +41,17 @@ class TopicsTest {
             Version.ABSENT,
             List.of(Check.absent("a"), Check.fence("f", new Version(1, 2, 3))),
             List.of(Mutation.add("a", 1, LeaseRule.set("id", Duration.ofSeconds(5))))));
+
+    private static final Command.Load LOADED = new Command.Load(new TopicPart(
+            "first",
+            0,
+            true,
+            TopicOptions.defaults(),
+            new Version(5, 3, 7),
+            List.of(),
+            List.of(),
+            List.of("b"),
+            Map.of()));
 
     @Test
     @DisplayName(
@@ -122,9 +137,17 @@ class TopicsTest {
                                 new Command.OpenEpoch(),
                                 new Command.Reject("x"),
                                 new Command.Trim(List.of("x")),
-                                new Command.Digest())
+                                new Command.Digest(),
+                                new Command.RaiseEpoch(9),
+                                LOADED)
                         .map(command -> HexFormat.of().formatHex(CommandCodec.encode(command))))
-                .containsExactly("45", "580178", "54010178", "44");
+                .containsExactly(
+                        "45",
+                        "580178",
+                        "54010178",
+                        "44",
+                        "4d09",
+                        "500566697273740001e8070001ffffffffffffffff7f050307000001016200");
         assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("020207000102e907");
     }
 
@@ -141,6 +164,40 @@ class TopicsTest {
         assertThat(topics.entries("first").head().epoch()).isEqualTo(1_002);
     }
 
+    @Test
+    void loadedTopicContinuesInTheSameEpochAfterASnapshot() {
+        Topics topics = new Topics(StateSnapshot.EMPTY);
+        topics.apply(1, 1, entry(0, new Command.Write(commit(Version.ABSENT, Check.exists("a")))));
+        topics.apply(1, 2, entry(0, LOADED));
+        Topics restored = new Topics(StateSnapshot.readFrom(new ByteArrayInputStream(bytes(topics))));
+
+        for (Topics member : List.of(topics, restored)) {
+            member.apply(1, 3, entry(0, new Command.Write(commit(LOADED.part().head()))));
+            assertThat(member.entries("first").head().epoch()).isEqualTo(6);
+        }
+        assertThat(restored.lineage()).isEqualTo(topics.lineage());
+    }
+
+    @Test
+    void loadedTopicAcceptsCommitsAfterAnotherTopicWasDropped() {
+        Topics topics = new Topics(new StateSnapshot(1, 0, 900, List.of(), Map.of(), List.of()));
+        topics.apply(1, 2, entry(0, LOADED));
+
+        assertThat(topics.apply(
+                                1,
+                                3,
+                                entry(0, new Command.Write(commit(LOADED.part().head()))))
+                        .results())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        CommitResult.Committed.class,
+                        result -> assertThat(result.head().epoch()).isEqualTo(901));
+    }
+
+    private static Commit commit(Version known, Check... checks) {
+        return Commit.of("first", new RequestId(1, 1), known, List.of(checks), List.of(Mutation.add("a", 1)));
+    }
+
     private static Object comparableResult(Topics.Effects effects) {
         Object result = effects.results().get(0);
         return result instanceof RejectedException ? result.toString() : result;
@@ -149,7 +206,8 @@ class TopicsTest {
     private static Command<?> command(RandomValues random, Topics topics, int sequence) {
         String topic = pick(random, NAMES);
         String key = pick(random, KEYS);
-        return switch (random.between(0, 5)) {
+        return switch (random.between(0, 6)) {
+            case 3 -> new Command.Load(part(random, topics, topic));
             case 0, 1 -> new Command.Sweep(NAMES);
             case 2 ->
                 pick(
@@ -158,6 +216,7 @@ class TopicsTest {
                                 new Command.Renew(List.of(new Lease(topic, key, "id"))),
                                 new Command.Read(topic, Selection.last("", 2)),
                                 new Command.OpenEpoch(),
+                                new Command.RaiseEpoch(random.between(0, 3_000)),
                                 new Command.Reject("full"),
                                 new Command.Trim(NAMES),
                                 new Command.Digest()));
@@ -181,6 +240,27 @@ class TopicsTest {
                         Collections.nCopies(mutations.size(), Map.of("x", "1", "y", key))));
             }
         };
+    }
+
+    /** Returns a part that may repeat, continue or skip. Its entry need not match its log. */
+    private static TopicPart part(RandomValues random, Topics topics, String topic) {
+        Version head = topics.entries(topic).head();
+        Version position = head.revision() > 0 ? head : new Version(pick(random, List.of(5, 2_000)), 3, 7);
+        Version next = new Version(position.epoch(), position.revision() + 1, 8);
+        Payload payload = Payload.ofBytes(new byte[] {'1'});
+        String key = pick(random, KEYS);
+        var change = new Change(
+                next, position.link(), key, Version.ABSENT, payload, Change.Cause.WRITE, new RequestId(1, 1), 0, 1);
+        return new TopicPart(
+                topic,
+                random.between(0, 1),
+                random.between(0, 1) == 0,
+                new TopicOptions(new TopicOptions.Retention(256, 0), true, 1_000),
+                position,
+                pick(random, List.of(List.<Change>of(), List.of(change))),
+                List.of(new Entry(pick(random, KEYS), payload, next, null)),
+                List.of(pick(random, KEYS)),
+                pick(random, List.of(Map.<String, Version>of(), Map.of(key, position))));
     }
 
     private static Mutation mutation(RandomValues random) {

@@ -1,0 +1,107 @@
+package io.distsync.backend.raft;
+
+import static io.distsync.backend.raft.StoreClient.isolate;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.backend.TopicPart;
+import io.distsync.backend.support.TopicStore;
+import io.distsync.error.RejectedException;
+import io.distsync.internal.message.Text;
+import io.distsync.version.Limits;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link StoreAdmin} on a {@link Store}. The reads are linearizable and need only format 1, so they work beside members
+ * of an earlier release. Thread-safe.
+ */
+final class RaftStoreAdmin implements StoreAdmin {
+
+    private final Store store;
+
+    /** Whether the log is known to have format 2. It never returns to format 1. */
+    private volatile boolean upgraded;
+
+    RaftStoreAdmin(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+        if (cursor != null && !Limits.isTopic(cursor)) {
+            throw new IllegalArgumentException("cursor '" + Text.quote(cursor) + "' is not from a page of topics");
+        }
+        return isolate(store.current()
+                .thenCompose(current -> store.scan(() -> current.topics().list(filter, cursor, limit))));
+    }
+
+    @Override
+    public CompletionStage<Optional<TopicDetails>> describe(String topic) {
+        return inspect(topic, Optional.empty(), TopicStore::describe);
+    }
+
+    @Override
+    public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
+        return inspect(topic, new FenceListing(Map.of(), null), found -> found.listFences(cursor, limit));
+    }
+
+    private <R> CompletionStage<R> inspect(String topic, R ifAbsent, Function<TopicStore, R> read) {
+        return isolate(store.current().thenApply(current -> current.topics().inspect(topic, ifAbsent, read)));
+    }
+
+    @Override
+    public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return isolate(store.current()
+                .thenCompose(current -> logTimeIfOverdue(topic, current)
+                        .thenApply(logged -> Detached.page(current.topics()
+                                .inspect(
+                                        topic,
+                                        Page.NOTHING,
+                                        found -> found.inspect(selection, maxBytes, current.logMillis()))))));
+    }
+
+    /** A new leader continues from the last logged time, so it could otherwise revive an entry that a page has omitted. */
+    private CompletionStage<?> logTimeIfOverdue(String topic, ReadBarrier.Current current) {
+        long due = current.topics().inspect(topic, Long.MAX_VALUE, TopicStore::nextDueMillis);
+        return due <= current.logMillis() && current.topics().logMillis() < current.logMillis()
+                ? store.write(new Command.Sweep(List.of()))
+                : completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> load(TopicPart part) {
+        return isolate(writeIfUpgraded(new Command.Load(part)));
+    }
+
+    @Override
+    public CompletionStage<Void> raiseEpoch(long minimum) {
+        return isolate(writeIfUpgraded(new Command.RaiseEpoch(minimum)).thenAccept(opened -> {}));
+    }
+
+    /** A member of format 1 would stop at the command. */
+    private <R> CompletionStage<R> writeIfUpgraded(Command<R> command) {
+        if (upgraded) {
+            return store.write(command);
+        }
+        return store.current().thenCompose(current -> {
+            if (current.topics().format() < Format.CURRENT) {
+                throw new RejectedException(
+                        "the Raft cluster cannot restore data until all its members are upgraded and"
+                                + " running, or removed; the leader's log event sync.raft.format_pending names the others");
+            }
+            upgraded = true;
+            return store.write(command);
+        });
+    }
+}
