@@ -137,6 +137,9 @@ interface Dialect {
     /** Returns the operations on the table of cache invalidations. */
     EvictionTable evictions();
 
+    /** Returns the operations for the inventory, backups and restores. */
+    AdminStatements admin();
+
     /** Sends a message to the connections that listen to a channel. */
     void send(Connection connection, String channel, List<String> lines) throws SQLException;
 

@@ -12,6 +12,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.BackendUnavailableException;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +69,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Announcer announcer;
     private final Outbox outbox;
     private final Monitor monitor;
-    private final Lanes followerReads = new Lanes();
-    private final AtomicInteger followerReadCount = new AtomicInteger();
+    private final BackgroundReads backgroundReads;
 
     private JdbcSyncBackend(DataSource dataSource, JdbcSettings settings, Scheduler scheduler) {
         super(new BackendInfo("jdbc", true, settings.maxPayloadBytes(), null, Map.of()), scheduler);
@@ -84,6 +83,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.pools = List.of(workers, renewals, lockedTopics);
         this.renewer = new Renewer(database, settings, renewals, workers);
         this.writer = new HeadWriter(database, workers, lockedTopics);
+        this.backgroundReads = new BackgroundReads(settings.connections());
         this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
@@ -166,6 +166,11 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     }
 
     @Override
+    public Optional<StoreAdmin> admin() {
+        return checked(new JdbcAdmin(settings, workers, backgroundReads, writer));
+    }
+
+    @Override
     protected CompletionStage<Page> doRead(String topic, Selection selection) {
         String stored = settings.stored(topic);
         return workers.submit(
@@ -243,11 +248,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         return feeds.attach(settings.stored(topic), scope, follower, source);
     }
 
-    /** Leaves half of the workers to other calls while thousands of subscriptions start. */
     @Override
     protected <R> CompletionStage<R> readForFollower(Supplier<CompletionStage<R>> read) {
-        int lanes = Math.max(1, settings.connections() / 2);
-        return followerReads.submit(Math.floorMod(followerReadCount.getAndIncrement(), lanes), read);
+        return backgroundReads.submit(read);
     }
 
     @Override

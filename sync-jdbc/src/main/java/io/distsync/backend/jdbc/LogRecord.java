@@ -20,13 +20,21 @@ import org.jspecify.annotations.Nullable;
  * One commit in the log: the mutations as the sender wrote them, and the facts that the store added. The reply to a commit,
  * the reply to a retry and the history all derive their changes from it.
  *
- * @param last the version of the last change; the links of a commit are consecutive numbers
+ * @param last the version of the last change
  * @param previousLink the link of the head before the commit
  * @param replaced for each mutation, the earlier version of its key
  * @param sums the result of each addition, in order
+ * @param loadedLinks the link of each change if another store has written the commit. Otherwise the list is empty, and the links
+ *     are consecutive numbers
  */
 record LogRecord(
-        RequestId request, List<Step> steps, Version last, long previousLink, List<Version> replaced, List<Long> sums) {
+        RequestId request,
+        List<Step> steps,
+        Version last,
+        long previousLink,
+        List<Version> replaced,
+        List<Long> sums,
+        List<Long> loadedLinks) {
 
     static final char PUT = 'p';
     static final char PUT_SEQUENTIAL = 's';
@@ -88,7 +96,8 @@ record LogRecord(
             }
             Step step = steps.get(i);
             int following = count - 1 - index;
-            Version version = new Version(last.epoch(), last.revision() - following, last.link() - following);
+            long ownLink = loadedLinks.isEmpty() ? last.link() - following : loadedLinks.get(i);
+            Version version = new Version(last.epoch(), last.revision() - following, ownLink);
             Payload payload = step.kind() == ADD ? Payload.ofInteger(nextSum.next()) : step.payload();
             outcomes.add(new Change(
                     version,
@@ -118,7 +127,9 @@ record LogRecord(
     }
 
     private boolean hasEffect(int step) {
-        return steps.get(step).kind() != DELETE || !replaced.get(step).isAbsent();
+        return !loadedLinks.isEmpty()
+                || steps.get(step).kind() != DELETE
+                || !replaced.get(step).isAbsent();
     }
 
     private static String key(Step step, Version version) {

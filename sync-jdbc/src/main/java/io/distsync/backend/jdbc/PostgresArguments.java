@@ -136,7 +136,10 @@ final class PostgresArguments {
     private void request(Commit commit) throws SQLException {
         bigint(commit.request().sender()).bigint(commit.request().sequence()).bigint(LogRecord.digest(commit));
         bigint(commit.known().epoch()).bigint(commit.known().revision());
-        TopicOptions options = commit.options();
+        options(commit.options());
+    }
+
+    void options(TopicOptions options) throws SQLException {
         bigint(options.retention().changes()).bigint(options.retention().ageMillis());
         if (options.idleMillis() > Long.MAX_VALUE / 2) { // adding the time would overflow
             statement.setNull(++bound, Types.BIGINT);
@@ -211,7 +214,7 @@ final class PostgresArguments {
         statement.setObject(++bound, values);
     }
 
-    private PostgresArguments bool(boolean value) throws SQLException {
+    PostgresArguments bool(boolean value) throws SQLException {
         statement.setBoolean(++bound, value);
         return this;
     }

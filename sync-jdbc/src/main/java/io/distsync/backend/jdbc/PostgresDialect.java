@@ -239,6 +239,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public AdminStatements admin() {
+        return new PostgresAdmin(this);
+    }
+
+    @Override
     public void send(Connection connection, String channel, List<String> lines) throws SQLException {
         List<String> messages = new ArrayList<>();
         StringBuilder message = new StringBuilder();
@@ -384,7 +389,7 @@ final class PostgresDialect implements Dialect {
         }
     }
 
-    private static ResultSet only(ResultSet rows) throws SQLException {
+    static ResultSet only(ResultSet rows) throws SQLException {
         if (!rows.next()) {
             throw new SQLException("the reply has no row");
         }

@@ -92,7 +92,8 @@ final class PostgresReplies {
                     head = version(rows);
                     outcomes = rows.getArray("replaced") == null
                             ? Arrays.asList(new Change[steps.size()])
-                            : logRecord(rows, commit.request(), steps).outcomes();
+                            : logRecord(rows, commit.request(), steps, List.of())
+                                    .outcomes();
                 }
                 default -> selected.add(tag, rows);
             }
@@ -133,8 +134,8 @@ final class PostgresReplies {
         boolean withPayloads = rows.getBoolean("log_payloads");
         for (boolean present = rows.getString("kinds") != null; present; present = rows.next()) {
             RequestId request = new RequestId(rows.getLong("sender"), rows.getLong("sequence"));
-            List<@Nullable Change> outcomes =
-                    logRecord(rows, request, steps(rows)).outcomes();
+            List<@Nullable Change> outcomes = logRecord(rows, request, steps(rows), numbers(rows, "links"))
+                    .outcomes();
             page.add(rows.getLong("previous_epoch"), LogRecord.changes(outcomes, withPayloads));
         }
         return page.toHistory();
@@ -185,7 +186,7 @@ final class PostgresReplies {
                 : new CommitResult.FailedCheck(check, row.getBytes("key") == null ? null : entry(row), null);
     }
 
-    private static Entry entry(ResultSet row) throws SQLException {
+    static Entry entry(ResultSet row) throws SQLException {
         byte[] lease = row.getBytes("lease");
         return new Entry(
                 StoredText.decode(row.getBytes("key")),
@@ -194,11 +195,22 @@ final class PostgresReplies {
                 lease == null ? null : StoredText.decode(lease));
     }
 
-    private static LogRecord logRecord(ResultSet row, RequestId request, List<LogRecord.Step> steps)
-            throws SQLException {
-        List<Long> sums = List.of((Long[]) row.getArray("sums").getArray());
+    private static LogRecord logRecord(
+            ResultSet row, RequestId request, List<LogRecord.Step> steps, List<Long> loadedLinks) throws SQLException {
+        List<Long> sums = numbers(row, "sums");
         return new LogRecord(
-                request, steps, version(row), row.getLong("previous_link"), versions(row, "replaced"), sums);
+                request,
+                steps,
+                version(row),
+                row.getLong("previous_link"),
+                versions(row, "replaced"),
+                sums,
+                loadedLinks);
+    }
+
+    private static List<Long> numbers(ResultSet row, String column) throws SQLException {
+        Array numbers = row.getArray(column);
+        return numbers == null ? List.of() : List.of((Long[]) numbers.getArray());
     }
 
     private static List<LogRecord.Step> steps(ResultSet row) throws SQLException {
@@ -218,7 +230,7 @@ final class PostgresReplies {
         return steps;
     }
 
-    private static List<Version> versions(ResultSet row, String column) throws SQLException {
+    static List<Version> versions(ResultSet row, String column) throws SQLException {
         Long[] numbers = (Long[]) row.getArray(column).getArray();
         List<Version> versions = new ArrayList<>(numbers.length / 3);
         for (int i = 0; i < numbers.length; i += 3) {

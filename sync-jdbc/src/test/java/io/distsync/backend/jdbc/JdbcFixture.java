@@ -59,6 +59,7 @@ public final class JdbcFixture implements BackendFixture {
                     + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
         } else {
             execute(forEachTable("DELETE FROM %s WHERE topic <> '';") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
+                    + "UPDATE sync_topic SET next_epoch = 0;"
                     + "UPDATE sync_store SET dropped_epoch = 0, incarnation = sync_incarnation()");
         }
     }

@@ -50,9 +50,9 @@ class PostgresPlansTest {
             INSERT INTO sync_entry (topic, key, epoch, revision, link, deadline, ttl, renewable, lease, payload)
                 SELECT topic, key || int4send(n), epoch, revision, link, deadline + 60000, ttl, renewable, lease, payload
                 FROM (SELECT * FROM sync_entry WHERE renewable LIMIT 1) leased, generate_series(1, %1$d) n;
-            INSERT INTO sync_log (topic, revision, epoch, link, previous_epoch, previous_link, sender, sequence, logged_at,
-                    payload_bytes, kinds, keys, replaced, sums)
-                SELECT topic, -n, 1, 1, 1, 1, sender, -n, 1, 0, '', '{}', '{}', '{}'
+            INSERT INTO sync_log (topic, revision, epoch, link, previous_epoch, previous_link, sender, sequence, digest,
+                    logged_at, payload_bytes, kinds, keys, replaced, sums)
+                SELECT topic, -n, 1, 1, 1, 1, sender, -n, 1, 1, 0, '', '{}', '{}', '{}'
                 FROM (SELECT * FROM sync_log WHERE topic = 'map' AND sender IS NOT NULL LIMIT 1) own, generate_series(1, %1$d) n;
             INSERT INTO sync_fence SELECT 'map', int4send(n), 1, 1, 1 FROM generate_series(1, %1$d) n""".formatted(ROWS);
 

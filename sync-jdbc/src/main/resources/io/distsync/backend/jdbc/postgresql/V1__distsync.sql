@@ -27,7 +27,8 @@ CREATE UNLOGGED TABLE sync_grace (
     granted_at bigint NOT NULL
 );
 
--- The head of a dropped topic has the name "dropped <topic>" until sync_purge has deleted the rows of the topic.
+-- The head of a dropped topic has the name "dropped <topic>" until sync_purge has deleted the rows of the topic. The
+-- next_epoch of the marker is the lowest epoch of any later change.
 CREATE TABLE sync_topic (
     topic            text COLLATE "C" PRIMARY KEY,
     epoch            bigint NOT NULL,           -- the head: epoch, revision and link
@@ -44,8 +45,11 @@ CREATE TABLE sync_topic (
     idle_millis      bigint,                    -- null if the topic is never idle
     used_at          bigint NOT NULL,
     review_at        bigint,                    -- the time of the next check for idleness
-    log_payloads     boolean NOT NULL DEFAULT true,
-    had_leases       boolean NOT NULL DEFAULT false
+    entries          bigint NOT NULL DEFAULT 0, -- the number of entries, and of those with a lease
+    leases           bigint NOT NULL DEFAULT 0,
+    longest_ttl      bigint NOT NULL DEFAULT 0, -- an upper bound for the leases; 0 if the topic has never had one
+    loaded_parts     bigint,                    -- null unless sync_load waits for further parts
+    log_payloads     boolean NOT NULL DEFAULT true
 ) WITH (fillfactor = 50, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
 
 CREATE INDEX sync_topic_review ON sync_topic (review_at) WHERE review_at IS NOT NULL;
@@ -66,7 +70,8 @@ CREATE TABLE sync_entry (
 
 CREATE INDEX sync_entry_deadline ON sync_entry (deadline) WHERE deadline IS NOT NULL;
 
--- One row for each commit. The log is also the request memory. The links of a commit are consecutive numbers.
+-- One row for each commit. The log is also the request memory. The links of a commit are consecutive numbers,
+-- unless sync_load has brought it from another store. Such a commit has no digest, and only puts, deletes and expiries.
 CREATE TABLE sync_log (
     topic          text COLLATE "C",
     revision       bigint,           -- the version of the last change
@@ -85,10 +90,11 @@ CREATE TABLE sync_log (
     sums           bigint[] NOT NULL, -- the result of each addition
     headers        bytea,
     payloads       bytea[],          -- null in a keys-only log
+    links          bigint[],         -- the link of each change of a loaded commit
     PRIMARY KEY (topic, revision)
 ) WITH (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 5000);
 
-CREATE INDEX sync_log_request ON sync_log (sender, sequence) WHERE sender IS NOT NULL;
+CREATE INDEX sync_log_request ON sync_log (sender, sequence) WHERE digest IS NOT NULL;
 
 CREATE TABLE sync_fence (
     topic    text COLLATE "C",
@@ -116,6 +122,7 @@ CREATE INDEX sync_eviction_due ON sync_eviction (due_at);
 --   too old    the head
 --   failed     the check with this index (from 0), with its entry or the recorded token
 --   page       the head after the selection; index is 1 if the node should report that it uses the topic
+--   more       sync_peek has ended the page before the selection
 --   entry      a selected entry
 --   overdue    a selected entry that must expire first
 CREATE TYPE sync_reply AS (
@@ -240,6 +247,7 @@ DECLARE
     head      sync_topic;
     v_dropped bigint;
     v_epoch   bigint;
+    v_minimum bigint;
 BEGIN
     LOOP
         SELECT * INTO head FROM sync_topic WHERE topic = p_topic FOR NO KEY UPDATE;
@@ -258,16 +266,17 @@ BEGIN
         END IF;
         -- Read after the insert, which may have waited for the drop of this topic.
         SELECT dropped_epoch INTO STRICT v_dropped FROM sync_store WHERE singleton;
-        v_epoch := greatest(sync_now(), v_dropped + 1, p_epoch + 1);
+        v_epoch := greatest(sync_now(), v_dropped + 1, p_epoch + 1, (SELECT next_epoch FROM sync_topic WHERE topic = ''));
         UPDATE sync_topic SET epoch = v_epoch, next_epoch = v_epoch, base_epoch = v_epoch,
                 horizon = CASE WHEN v_dropped > 0 OR p_epoch > 0 THEN v_epoch ELSE 0 END
             WHERE topic = p_topic RETURNING * INTO head;
         RETURN head;
     END LOOP;
-    IF head.incarnation <> sync_incarnation()
+    SELECT next_epoch INTO v_minimum FROM sync_topic WHERE topic = '';
+    IF head.incarnation <> sync_incarnation() OR head.next_epoch < v_minimum
             OR p_epoch > head.epoch OR p_epoch = head.epoch AND p_revision > head.revision THEN
         PERFORM sync_require_complete();
-        UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1),
+        UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1, v_minimum),
                 incarnation = sync_incarnation()
             WHERE topic = p_topic RETURNING * INTO head;
     END IF;
@@ -364,9 +373,13 @@ BEGIN
         head.epoch := head.next_epoch;
         head.revision := head.revision + 1;
         head.link := v_link;
+        head.entries := head.entries - 1;
+        head.leases := head.leases - 1;
     END LOOP;
     IF head.revision > v_start THEN
-        UPDATE sync_topic SET epoch = head.epoch, revision = head.revision, link = head.link WHERE topic = head.topic;
+        UPDATE sync_topic SET epoch = head.epoch, revision = head.revision, link = head.link, entries = head.entries,
+                leases = head.leases
+            WHERE topic = head.topic;
         IF head.revision / 128 > v_start / 128 THEN
             PERFORM sync_trim(head, p_now);
             SELECT * INTO head FROM sync_topic WHERE topic = head.topic;
@@ -475,7 +488,7 @@ CREATE FUNCTION sync_history(p_topic text, p_after bigint, p_changes integer, p_
 RETURNS TABLE (
     bounds bigint[], log_payloads boolean, epoch bigint, revision bigint, link bigint, previous_epoch bigint, previous_link bigint,
     sender bigint, sequence bigint, kinds text, keys bytea[], replaced bigint[], sums bigint[], headers bytea,
-    payloads bytea[])
+    payloads bytea[], links bigint[])
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_primary  boolean := sync_require_primary();
@@ -493,7 +506,8 @@ BEGIN
     v_bounds := ARRAY[head.epoch, head.revision, head.link, head.base_epoch, head.base_revision, head.base_link];
     RETURN QUERY
         SELECT v_bounds, head.log_payloads, l.epoch, l.revision, l.link, l.previous_epoch, l.previous_link, l.sender,
-            l.sequence, l.kinds, l.keys, l.replaced, l.sums, l.headers, CASE WHEN head.log_payloads THEN l.payloads END
+            l.sequence, l.kinds, l.keys, l.replaced, l.sums, l.headers, CASE WHEN head.log_payloads THEN l.payloads END,
+            l.links
         FROM (
             SELECT c.*, row_number() OVER page AS number, sum(c.payload_bytes) OVER page AS bytes
             FROM sync_log c WHERE c.topic = p_topic AND c.revision > p_after
@@ -562,12 +576,15 @@ BEGIN
     END IF;
     head := sync_lock_head(p_topic, p_known_epoch, p_known_revision);
     v_now := sync_now();
+    IF head.loaded_parts IS NOT NULL THEN
+        RAISE SQLSTATE 'DS006' USING MESSAGE = 'the topic is being restored';
+    END IF;
 
     <<evaluation>>
     BEGIN
         -- 1. A retry receives the original outcome. The concatenation keeps the planner from scanning the topic.
         SELECT epoch, revision, link, previous_link, digest, kinds, replaced, sums INTO logged FROM sync_log
-            WHERE sender = p_sender AND sequence = p_sequence AND topic || '' = p_topic;
+            WHERE sender = p_sender AND sequence = p_sequence AND digest IS NOT NULL AND topic || '' = p_topic;
         IF FOUND THEN
             IF logged.digest <> p_digest OR logged.kinds <> p_kinds THEN
                 RAISE SQLSTATE 'DS004' USING MESSAGE = 'the request id belongs to another commit';
@@ -596,7 +613,7 @@ BEGIN
                     review_at = v_now + p_idle_millis
                 WHERE topic = p_topic RETURNING * INTO head;
         END IF;
-        IF head.had_leases THEN
+        IF head.longest_ttl > 0 THEN
             FOR i IN 1 .. length(p_checks) + length(p_kinds) LOOP
                 CONTINUE WHEN substr(p_checks || p_kinds, i, 1) IN ('f', 's');
                 v_key := coalesce(p_check_keys[i], p_keys[i - length(p_checks)]);
@@ -670,6 +687,8 @@ BEGIN
                 CONTINUE;
             ELSIF v_kind = 'd' THEN
                 DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key;
+                head.entries := head.entries - 1;
+                head.leases := head.leases - num_nonnulls(entry.ttl);
                 CONTINUE;
             ELSIF v_kind = 'a' THEN
                 v_sums := v_sums || sync_sum(entry.payload, p_deltas[i], i - 1);
@@ -682,9 +701,15 @@ BEGIN
                     WHERE topic = p_topic AND key = v_key;
                 CONTINUE;
             END IF;
+            IF entry.ttl IS NOT NULL OR p_ttls[i] > 0 THEN
+                head.leases := head.leases - num_nonnulls(entry.ttl);
+                IF p_ttls[i] > 0 THEN
+                    head.longest_ttl := greatest(p_ttls[i], CASE WHEN head.leases > 0 THEN head.longest_ttl END);
+                    head.leases := head.leases + 1;
+                END IF;
+            END IF;
             entry.ttl := nullif(p_ttls[i], 0);
             entry.renewable := CASE v_rule WHEN 'r' THEN true WHEN 'f' THEN false END;
-            head.had_leases := head.had_leases OR entry.ttl IS NOT NULL;
             IF v_exists THEN
                 UPDATE sync_entry SET epoch = head.next_epoch, revision = v_revision, link = v_link, payload = entry.payload,
                         deadline = v_now + entry.ttl, ttl = entry.ttl, renewable = entry.renewable, lease = p_leases[i]
@@ -692,6 +717,7 @@ BEGIN
             ELSE
                 INSERT INTO sync_entry VALUES (p_topic, v_key, head.next_epoch, v_revision, v_link,
                     v_now + entry.ttl, entry.ttl, entry.renewable, p_leases[i], entry.payload);
+                head.entries := head.entries + 1;
             END IF;
         END LOOP;
 
@@ -710,7 +736,7 @@ BEGIN
             CASE WHEN p_log_payloads THEN p_payload_bytes ELSE 0 END, p_kinds, p_keys, v_replaced, v_sums, p_headers,
             CASE WHEN p_log_payloads THEN p_payloads END);
         UPDATE sync_topic SET epoch = next_epoch, revision = v_revision, link = v_link, used_at = v_now,
-                had_leases = head.had_leases
+                entries = head.entries, leases = head.leases, longest_ttl = head.longest_ttl
             WHERE topic = p_topic;
         reply := ROW('committed', NULL, head.next_epoch, v_revision, v_link, NULL, NULL, NULL, head.link, v_replaced, v_sums);
         RETURN NEXT reply;
@@ -746,6 +772,7 @@ BEGIN
             UPDATE sync_topic SET revision = revision + 1, link = sync_random_link() + 1, used_at = sync_now()
             WHERE topic = p_topic AND epoch = p_known_epoch AND revision = p_known_revision AND link = p_known_link
                 AND next_epoch = epoch AND incarnation = sync_incarnation()
+                AND epoch >= (SELECT marker.next_epoch FROM sync_topic marker WHERE marker.topic = '')
                 AND revision % 128 <> 127 -- sync_commit trims the log
                 AND retained_changes = p_retained_changes AND retained_millis = p_retained_millis
                 AND idle_millis IS NOT DISTINCT FROM p_idle_millis AND log_payloads = p_log_payloads
@@ -753,7 +780,7 @@ BEGIN
                 AND EXISTS (
                     SELECT FROM sync_entry
                     WHERE topic = p_topic AND key = p_key AND lease IS NULL AND ARRAY[epoch, revision, link] = p_version)
-                AND NOT EXISTS (SELECT FROM sync_log WHERE sender = p_sender AND sequence = p_sequence)
+                AND NOT EXISTS (SELECT FROM sync_log WHERE sender = p_sender AND sequence = p_sequence AND digest IS NOT NULL)
             RETURNING epoch, revision, link, used_at),
         entry AS (
             UPDATE sync_entry SET epoch = head.epoch, revision = head.revision, link = head.link, payload = p_payload
@@ -836,7 +863,7 @@ BEGIN
     IF v_idle_at > p_now THEN
         UPDATE sync_topic SET review_at = v_idle_at WHERE topic = head.topic;
     ELSIF EXISTS (SELECT FROM sync_fence WHERE topic = head.topic)
-            OR head.had_leases AND EXISTS (SELECT FROM sync_entry WHERE topic = head.topic AND lease IS NOT NULL) THEN
+            OR head.longest_ttl > 0 AND EXISTS (SELECT FROM sync_entry WHERE topic = head.topic AND lease IS NOT NULL) THEN
         UPDATE sync_topic SET used_at = p_now, review_at = p_now + idle_millis WHERE topic = head.topic;
     ELSIF head.review_at <= greatest(v_idle_at, head.used_at + p_second_look) THEN -- no look since the last use
         UPDATE sync_topic SET review_at = p_now + p_second_look WHERE topic = head.topic;
@@ -940,6 +967,193 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Inventory and backups ----------------------------------------------------------------------------------------------
+--
+-- The reads lock no row, so they do not wait for a transaction of the application. A joined transaction can raise a fence
+-- in a topic that has no head.
+
+-- Returns the first names from p_low (inclusive) to p_high (exclusive), and whether each has a change or a fence.
+CREATE FUNCTION sync_list_topics(p_low text, p_high text, p_limit integer) RETURNS TABLE (visited text, used boolean)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable boolean := sync_require_primary() AND sync_require_complete();
+BEGIN
+    RETURN QUERY
+        WITH RECURSIVE fenced (topic) AS ( -- one step in the index for each topic, however many fences it has
+            (SELECT topic FROM sync_fence WHERE topic >= p_low AND topic < p_high ORDER BY topic LIMIT 1)
+            UNION ALL
+            SELECT following.topic FROM fenced, LATERAL (
+                SELECT topic FROM sync_fence WHERE topic > fenced.topic AND topic < p_high ORDER BY topic LIMIT 1) following)
+        SELECT topic, bool_or(found_used) FROM (
+            (SELECT topic, revision > 0 OR loaded_parts IS NOT NULL FROM sync_topic
+                WHERE topic >= p_low AND topic < p_high ORDER BY topic LIMIT p_limit)
+            UNION ALL
+            (SELECT topic, true FROM fenced LIMIT p_limit)) candidates (topic, found_used)
+        GROUP BY topic ORDER BY topic LIMIT p_limit;
+END $$;
+
+-- Returns no row for a topic without a change or a fence. The size is extrapolated from 32 entries and 32 commits.
+CREATE FUNCTION sync_describe(p_topic text)
+RETURNS TABLE (
+    bounds bigint[], entries bigint, bytes bigint, longest_ttl bigint,
+    retained_changes bigint, retained_millis bigint, idle_millis bigint, log_payloads boolean)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable boolean := sync_require_primary() AND sync_require_complete();
+    v_row    integer := 120 + 2 * length(p_topic); -- the fixed columns of a row, and its index entry
+    v_entry  numeric;
+    v_change numeric;
+    head     sync_topic;
+BEGIN
+    SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF coalesce(head.revision, 0) = 0 AND head.loaded_parts IS NULL
+            AND NOT EXISTS (SELECT FROM sync_fence WHERE topic = p_topic) THEN
+        RETURN;
+    ELSIF NOT FOUND THEN
+        RETURN QUERY VALUES ('{0,0,0,0,0,0}'::bigint[], 0::bigint, 0::bigint, 0::bigint,
+            9223372036854775807, 0::bigint, NULL::bigint, true);
+        RETURN;
+    END IF;
+    SELECT avg(size) INTO v_entry FROM (
+        SELECT v_row + 2 * length(key) + pg_column_size(payload) FROM sync_entry
+        WHERE topic = p_topic ORDER BY key LIMIT 32) sample (size);
+    SELECT sum(size) / sum(changes) INTO v_change FROM (
+        SELECT v_row + pg_column_size(keys)::numeric + pg_column_size(replaced) + coalesce(pg_column_size(payloads), 0),
+            length(kinds)
+        FROM sync_log WHERE topic = p_topic ORDER BY revision DESC LIMIT 32) sample (size, changes);
+    RETURN QUERY VALUES (
+        ARRAY[head.epoch, head.revision, head.link, head.base_epoch, head.base_revision, head.base_link], head.entries,
+        (coalesce(v_entry, 0) * head.entries + coalesce(v_change, 0) * (head.revision - head.base_revision))::bigint,
+        CASE WHEN head.leases > 0 THEN head.longest_ttl ELSE 0 END,
+        head.retained_changes, head.retained_millis, head.idle_millis, head.log_payloads);
+END $$;
+
+-- Reads a selection in its order, until the payloads reach p_bytes. It passes over overdue entries instead of expiring them.
+CREATE FUNCTION sync_peek(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer, p_bytes integer)
+RETURNS SETOF sync_reply LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable   boolean := sync_require_primary() AND sync_require_complete();
+    v_now      bigint := sync_now();
+    v_high     bytea := coalesce(p_high, decode(repeat('ff', 2049), 'hex')); -- above the longest key
+    v_count    integer := 0;
+    v_bytes    bigint := 0;
+    candidates refcursor; -- unlike sync_select, a cursor does not fetch the payloads behind the end of the page
+    entry      sync_entry;
+BEGIN
+    RETURN QUERY SELECT (sync_head_reply('page', 0, epoch, revision, link)).* FROM sync_topic WHERE topic = p_topic;
+    IF NOT FOUND THEN
+        RETURN;
+    ELSIF p_keys IS NOT NULL THEN
+        OPEN candidates FOR SELECT e.* FROM unnest(p_keys) AS wanted,
+            LATERAL (SELECT * FROM sync_entry WHERE topic = p_topic AND key = wanted OFFSET 0) e;
+    ELSIF p_limit > 0 THEN
+        OPEN candidates FOR SELECT * FROM sync_entry WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY key;
+    ELSE
+        OPEN candidates FOR SELECT * FROM sync_entry WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY key DESC;
+    END IF;
+    LOOP
+        FETCH candidates INTO entry;
+        EXIT WHEN NOT FOUND;
+        CONTINUE WHEN entry.deadline <= v_now AND sync_is_overdue(entry.deadline, entry.ttl, entry.renewable, v_now);
+        v_count := v_count + 1;
+        IF v_bytes >= p_bytes OR v_count = abs(p_limit) THEN -- the limit of a range includes one entry behind the page
+            RETURN NEXT sync_head_reply('more', NULL, NULL, NULL, NULL);
+            EXIT;
+        END IF;
+        v_bytes := v_bytes + length(entry.payload);
+        RETURN NEXT sync_entry_reply(entry, v_now);
+    END LOOP;
+    CLOSE candidates;
+END $$;
+
+CREATE FUNCTION sync_list_fences(p_topic text, p_low bytea, p_limit integer) RETURNS SETOF sync_fence
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable boolean := sync_require_primary() AND sync_require_complete();
+BEGIN
+    RETURN QUERY SELECT * FROM sync_fence WHERE topic = p_topic AND name >= p_low ORDER BY name LIMIT p_limit;
+END $$;
+
+-- Stores one part of a topic from a backup file, with one statement for each table. Returns whether it has applied the
+-- part. A version is three numbers.
+CREATE FUNCTION sync_load(
+    p_topic text, p_index bigint, p_last boolean,
+    p_retained_changes bigint, p_retained_millis bigint, p_idle_millis bigint, p_log_payloads boolean,
+    p_position bigint[], p_head bigint[],
+    -- For each change: the columns of sync_log. The revisions continue the position.
+    p_kinds text, p_keys bytea[], p_payloads bytea[], p_links bigint[], p_replaced bigint[],
+    -- For each commit: the numbers of its first and last change (from 1), and the columns of sync_log.
+    p_firsts bigint[], p_lasts bigint[], p_epochs bigint[], p_senders bigint[], p_sequences bigint[],
+    p_payload_bytes bigint[], p_headers bytea[],
+    p_entry_keys bytea[], p_entry_payloads bytea[], p_entry_versions bigint[], p_removed_keys bytea[],
+    p_fence_names bytea[], p_fence_tokens bigint[], p_timeout integer)
+RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun  boolean := sync_begin(false, p_timeout);
+    head     sync_topic := sync_lock_head(p_topic, 0, 0);
+    v_now    bigint := sync_now();
+    v_logged boolean := head.revision > head.base_revision;
+    v_added  bigint;
+    v_key    bytea;
+BEGIN
+    IF p_index < head.loaded_parts OR head.loaded_parts IS NULL
+            AND (head.revision > 0 OR EXISTS (SELECT FROM sync_fence WHERE topic = p_topic)) THEN
+        RETURN false;
+    ELSIF p_index > coalesce(head.loaded_parts, 0) THEN
+        RAISE SQLSTATE 'DS007' USING MESSAGE = 'the next part is part ' || coalesce(head.loaded_parts, 0);
+    ELSIF v_logged AND p_position <> ARRAY[head.epoch, head.revision, head.link] THEN
+        RAISE SQLSTATE 'DS007' USING MESSAGE = 'the part does not continue the log, which ends at revision ' || head.revision;
+    END IF;
+
+    INSERT INTO sync_log
+        SELECT p_topic, p_position[2] + c.last, c.epoch, p_links[c.last],
+            coalesce(p_epochs[c.number - 1], p_position[1]), coalesce(p_links[c.first - 1], p_position[3]),
+            c.sender, c.sequence, NULL, v_now, c.payload_bytes,
+            substr(p_kinds, c.first::integer, (c.last - c.first + 1)::integer), p_keys[c.first : c.last],
+            p_replaced[3 * c.first - 2 : 3 * c.last], '{}', c.headers, p_payloads[c.first : c.last], p_links[c.first : c.last]
+        FROM unnest(p_firsts, p_lasts, p_epochs, p_senders, p_sequences, p_payload_bytes, p_headers)
+            WITH ORDINALITY AS c (first, last, epoch, sender, sequence, payload_bytes, headers, number);
+
+    WITH stored AS (
+        INSERT INTO sync_entry (topic, key, epoch, revision, link, payload)
+            SELECT p_topic, key, p_entry_versions[3 * i - 2], p_entry_versions[3 * i - 1], p_entry_versions[3 * i], payload
+            FROM unnest(p_entry_keys, p_entry_payloads) WITH ORDINALITY AS e (key, payload, i)
+        ON CONFLICT (topic, key) DO UPDATE
+            SET epoch = excluded.epoch, revision = excluded.revision, link = excluded.link, payload = excluded.payload
+        RETURNING xmax = 0 AS added) -- an update leaves its row lock in xmax
+    SELECT count(*) INTO v_added FROM stored WHERE added;
+    FOREACH v_key IN ARRAY p_removed_keys LOOP
+        DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key;
+        v_added := v_added - FOUND::integer;
+    END LOOP;
+
+    INSERT INTO sync_fence
+        SELECT p_topic, name, p_fence_tokens[3 * i - 2], p_fence_tokens[3 * i - 1], p_fence_tokens[3 * i]
+        FROM unnest(p_fence_names) WITH ORDINALITY AS f (name, i)
+        ON CONFLICT (topic, name) DO UPDATE SET epoch = excluded.epoch, revision = excluded.revision, link = excluded.link;
+
+    IF NOT v_logged THEN
+        head.base_epoch := p_position[1];
+        head.base_revision := p_position[2];
+        head.base_link := p_position[3];
+    END IF;
+    UPDATE sync_topic SET epoch = p_head[1], revision = p_head[2], link = p_head[3],
+            next_epoch = greatest(next_epoch, p_head[1] + 1), horizon = least(horizon, p_head[1]),
+            base_epoch = head.base_epoch, base_revision = head.base_revision, base_link = head.base_link,
+            retained_changes = p_retained_changes, retained_millis = p_retained_millis, idle_millis = p_idle_millis,
+            log_payloads = p_log_payloads, used_at = v_now, review_at = CASE WHEN p_last THEN v_now + p_idle_millis END,
+            entries = entries + v_added, loaded_parts = CASE WHEN NOT p_last THEN p_index + 1 END
+        WHERE topic = p_topic;
+    RETURN true;
+END $$;
+
+-- Each topic adopts the minimum with its next change, so this function writes only the marker.
+CREATE FUNCTION sync_raise_epoch(p_minimum bigint, p_timeout integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM sync_begin(false, p_timeout), sync_require_complete();
+    UPDATE sync_topic SET next_epoch = greatest(next_epoch, p_minimum) WHERE topic = '';
+END $$;
+
 -- Evictions ----------------------------------------------------------------------------------------------------------
 
 -- Runs in a transaction of the application, and locks nothing that another transaction needs.
@@ -986,13 +1200,16 @@ BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
         'sync_commit_update', 'sync_heartbeat', 'sync_sweep', 'sync_initialize',
+        'sync_list_topics', 'sync_describe', 'sync_peek', 'sync_list_fences', 'sync_load', 'sync_raise_epoch',
         'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
     END LOOP;
     -- A reader that waits for a table gives up before PostgreSQL looks for a deadlock, which could end a restore.
-    FOREACH v_name IN ARRAY ARRAY['sync_read', 'sync_history', 'sync_heartbeat'] LOOP
+    FOREACH v_name IN ARRAY ARRAY[
+        'sync_read', 'sync_history', 'sync_heartbeat', 'sync_list_topics', 'sync_describe', 'sync_peek', 'sync_list_fences']
+    LOOP
         EXECUTE format('ALTER FUNCTION %I.%I SET lock_timeout = 500', current_schema(), v_name);
     END LOOP;
 END $$;

@@ -1,0 +1,38 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicPart;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** The part of a {@link Dialect} that serves {@link JdbcAdmin}. Its reads never wait for a locked topic. */
+interface AdminStatements {
+
+    /**
+     * A name in the tables, which may belong to another prefix or to a dropped topic.
+     *
+     * @param used whether the topic has a change or a fence
+     */
+    record Name(String stored, boolean used) {}
+
+    /** Returns the first names from {@code low} (inclusive) to {@code high} (exclusive), in the order of their characters. */
+    List<Name> names(Connection connection, String low, String high, int limit) throws SQLException;
+
+    Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException;
+
+    Page peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
+
+    /** Returns the first fences from the name {@code low} (inclusive). The cursor of the page is its last name. */
+    FenceListing fences(Connection connection, String topic, String low, int limit) throws SQLException;
+
+    /** Stores a part whose log is an unbroken chain of whole commits. */
+    boolean load(Connection connection, String topic, TopicPart part, Dialect.Locking locking) throws SQLException;
+
+    /** Raises the lowest epoch of later changes, for every prefix. */
+    void raiseEpoch(Connection connection, long minimum, Dialect.Locking locking) throws SQLException;
+}

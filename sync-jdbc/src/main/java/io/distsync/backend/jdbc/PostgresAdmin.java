@@ -1,0 +1,218 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the functions for the inventory, backups and restores. */
+record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
+
+    @Override
+    public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_list_topics", 3),
+                false,
+                arguments -> arguments.text(low).text(high).integer(limit),
+                PostgresAdmin::toNames);
+    }
+
+    @Override
+    public Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_describe", 1),
+                false,
+                arguments -> arguments.text(topic),
+                row -> row.next() ? Optional.of(toDetails(row)) : Optional.empty());
+    }
+
+    @Override
+    public Page peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_peek", 6),
+                false,
+                arguments -> arguments.text(topic).selection(selection).integer(maxBytes),
+                PostgresAdmin::toPage);
+    }
+
+    @Override
+    public FenceListing fences(Connection connection, String topic, String low, int limit) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_list_fences", 3),
+                false,
+                arguments -> arguments.text(topic).bytes(StoredText.encode(low)).integer(limit + 1),
+                rows -> toFences(rows, limit));
+    }
+
+    @Override
+    public boolean load(Connection connection, String topic, TopicPart part, Dialect.Locking locking)
+            throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_load", 28),
+                false,
+                arguments -> {
+                    arguments.text(topic).bigint(part.index()).bool(part.last()).options(part.options());
+                    arguments.bigints(numbers(Stream.of(part.position())));
+                    arguments.bigints(numbers(Stream.of(part.head())));
+                    bindChanges(arguments, part.log());
+                    bindCommits(arguments, part);
+                    bindState(arguments, part);
+                    arguments.millis(locking.timeout());
+                },
+                row -> PostgresDialect.only(row).getBoolean(1));
+    }
+
+    @Override
+    public void raiseEpoch(Connection connection, long minimum, Dialect.Locking locking) throws SQLException {
+        dialect.call(
+                connection,
+                dialect.callOf("sync_raise_epoch", 2),
+                false,
+                arguments -> arguments.bigint(minimum).millis(locking.timeout()),
+                ResultSet::next);
+    }
+
+    private static List<Name> toNames(ResultSet rows) throws SQLException {
+        List<Name> names = new ArrayList<>();
+        while (rows.next()) {
+            names.add(new Name(rows.getString("visited"), rows.getBoolean("used")));
+        }
+        return names;
+    }
+
+    private static TopicDetails toDetails(ResultSet row) throws SQLException {
+        List<Version> bounds = PostgresReplies.versions(row, "bounds");
+        TopicOptions options = new TopicOptions(
+                new TopicOptions.Retention(row.getLong("retained_changes"), row.getLong("retained_millis")),
+                row.getBoolean("log_payloads"),
+                Objects.requireNonNullElse(row.getObject("idle_millis", Long.class), Long.MAX_VALUE));
+        return new TopicDetails(
+                bounds.get(0),
+                bounds.get(1),
+                row.getLong("entries"),
+                row.getLong("bytes"),
+                row.getLong("longest_ttl"),
+                options);
+    }
+
+    private static Page toPage(ResultSet rows) throws SQLException {
+        Version head = rows.next() ? PostgresReplies.version(rows) : Version.ABSENT;
+        List<Entry> entries = new ArrayList<>();
+        while (rows.next()) {
+            if (rows.getString("tag").equals("more")) {
+                return new Page(head, entries, true);
+            }
+            entries.add(PostgresReplies.entry(rows));
+        }
+        return new Page(head, entries, false);
+    }
+
+    private static FenceListing toFences(ResultSet rows, int limit) throws SQLException {
+        Map<String, Version> tokens = new HashMap<>();
+        String last = null;
+        while (rows.next()) {
+            if (tokens.size() == limit) {
+                return new FenceListing(tokens, last);
+            }
+            last = StoredText.decode(rows.getBytes("name"));
+            tokens.put(last, PostgresReplies.version(rows));
+        }
+        return new FenceListing(tokens, null);
+    }
+
+    private static void bindChanges(PostgresArguments arguments, List<Change> log) throws SQLException {
+        arguments.text(log.stream().map(change -> String.valueOf(kind(change))).collect(Collectors.joining()));
+        arguments.byteArrays(StoredText.encode(log.stream().map(Change::key).toList()));
+        arguments.byteArrays(log.stream().map(change -> bytes(change.payload())).toArray(byte[][]::new));
+        arguments.bigints(
+                log.stream().mapToLong(change -> change.version().link()).toArray());
+        arguments.bigints(numbers(log.stream().map(Change::previous)));
+    }
+
+    private static void bindCommits(PostgresArguments arguments, TopicPart part) throws SQLException {
+        List<List<Change>> commits = new ArrayList<>();
+        for (int first = 0;
+                first < part.log().size();
+                first += part.log().get(first).count()) {
+            commits.add(part.log().subList(first, first + part.log().get(first).count()));
+        }
+        long before = part.position().revision();
+        List<ToLongFunction<List<Change>>> columns = List.of(
+                commit -> commit.get(0).version().revision() - before,
+                commit -> commit.get(commit.size() - 1).version().revision() - before,
+                commit -> commit.get(0).version().epoch(),
+                commit -> commit.get(0).request().sender(),
+                commit -> commit.get(0).request().sequence(),
+                commit -> commit.stream().mapToLong(PostgresAdmin::payloadSize).sum());
+        for (ToLongFunction<List<Change>> column : columns) {
+            arguments.bigints(commits.stream().mapToLong(column).toArray());
+        }
+        arguments.byteArrays(commits.stream().map(PostgresAdmin::headers).toArray(byte[][]::new));
+    }
+
+    private static void bindState(PostgresArguments arguments, TopicPart part) throws SQLException {
+        Map<String, Entry> entries = new LinkedHashMap<>(); // one statement cannot write a key twice
+        part.entries().forEach(entry -> entries.put(entry.key(), entry));
+        arguments.byteArrays(StoredText.encode(List.copyOf(entries.keySet())));
+        arguments.byteArrays(
+                entries.values().stream().map(entry -> entry.payload().bytes()).toArray(byte[][]::new));
+        arguments.bigints(numbers(entries.values().stream().map(Entry::version)));
+        arguments.byteArrays(StoredText.encode(part.removedKeys()));
+        List<String> names = List.copyOf(part.fences().keySet());
+        arguments.byteArrays(StoredText.encode(names));
+        arguments.bigints(numbers(names.stream().map(part.fences()::get)));
+    }
+
+    private static char kind(Change change) {
+        return switch (change.cause()) {
+            case WRITE -> LogRecord.PUT;
+            case DELETE -> LogRecord.DELETE;
+            case EXPIRED -> LogRecord.EXPIRE;
+        };
+    }
+
+    private static byte @Nullable [] headers(List<Change> commit) {
+        List<Map<String, String>> headers = commit.stream().map(Change::headers).toList();
+        return headers.stream().allMatch(Map::isEmpty) ? null : StoredText.encodeHeaders(headers);
+    }
+
+    private static byte @Nullable [] bytes(@Nullable Payload payload) {
+        return payload == null ? null : payload.bytes();
+    }
+
+    private static long payloadSize(Change change) {
+        Payload payload = change.payload();
+        return payload == null ? 0 : payload.bytes().length;
+    }
+
+    private static long[] numbers(Stream<Version> versions) {
+        return versions.flatMapToLong(version -> LongStream.of(version.epoch(), version.revision(), version.link()))
+                .toArray();
+    }
+}
