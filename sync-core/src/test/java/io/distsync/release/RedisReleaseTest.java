@@ -1,14 +1,28 @@
 package io.distsync.release;
 
+import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.Topic;
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -49,6 +63,65 @@ class RedisReleaseTest extends ReleaseConformance {
                         assertThat(epochs).hasSizeLessThanOrEqualTo(2);
                     });
         }
+    }
+
+    @Test
+    void topicsOfThePublishedReleaseAreListedAndDescribed() {
+        try (SyncBackend backend = servers.openDirect()) {
+            StoreAccess store = new StoreAccess(backend, Duration.ofSeconds(30));
+            for (Sample sample : Sample.values()) {
+                Topic<Document> topic = sample.topic(release.name());
+                Contents contents = published.read(release.name(), sample);
+
+                TopicDetails details = store.describe(topic.name()).orElseThrow();
+
+                assertThat(store.listTopics(TopicFilter.prefix(topic.name()), null, 10)
+                                .topics())
+                        .contains(topic.name());
+                assertThat(details.head()).isEqualTo(contents.head());
+                assertThat(details.entries()).isEqualTo(contents.entries().size());
+                assertThat(details.oldest().link())
+                        .isEqualTo(contents.log().get(0).previousLink());
+                assertThat(details.options().retention().changes())
+                        .isGreaterThanOrEqualTo(contents.log().size());
+                assertThat(details.options().withRetention(topic.options().retention()))
+                        .isEqualTo(topic.options());
+            }
+        }
+    }
+
+    @Test
+    void publishedReleaseContinuesALoadedTopic() {
+        Version head = new Version(1_000, 1, -1);
+        Payload total = Payload.ofInteger(41);
+        Change change =
+                new Change(head, 0, "total", Version.ABSENT, total, Change.Cause.WRITE, new RequestId(1, 1), 0, 1);
+        List<Entry> entries = List.of(new Entry("total", total, head, null));
+        TopicOptions options = TopicOptions.defaults();
+        try (SyncBackend backend = servers.openDirect()) {
+            answer(backend.admin()
+                    .orElseThrow()
+                    .load(new TopicPart(
+                            "loaded",
+                            0,
+                            true,
+                            options,
+                            Version.ABSENT,
+                            List.of(change),
+                            entries,
+                            List.of(),
+                            Map.of())));
+        }
+        current.follow("loaded", Version.ABSENT);
+
+        Version next = published.commit("loaded", 1_000, head, 1, options);
+
+        assertThat(next.epoch()).isGreaterThan(head.epoch());
+        assertThat(published.stored("loaded")).isEqualTo(Map.of("total", "42"));
+        eventually()
+                .untilAsserted(() -> assertThat(current.deliveredChanges("loaded"))
+                        .extracting(Contents.LoggedChange::version)
+                        .containsExactly(head, next));
     }
 
     private static String replicationId(RedisServer redis) {

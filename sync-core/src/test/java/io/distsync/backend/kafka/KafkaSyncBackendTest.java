@@ -12,12 +12,14 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.time.VirtualTime;
+import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,6 +68,24 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
         assertThat(records).extracting(ConsumerRecord::partition).containsOnly(0);
         assertThat(records).extracting(RecordFormat::change).isEqualTo(joined(first, second));
         assertThat(records).extracting(KafkaSyncBackendTest::value).containsExactly("1", "2", null, "5");
+    }
+
+    @Test
+    void loadSendsNoRecordAndSubscribersReceiveTheNextChange() {
+        RecordingListener received = follow(connected(builder()));
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        List<Change> log = List.of(change(1), change(2));
+        TopicPart part = new TopicPart(
+                topic, 0, true, TopicOptions.defaults(), Version.ABSENT, log, List.of(), List.of(), Map.of());
+
+        answer(backend.admin().orElseThrow().load(part));
+        List<Change> next = commit(backend, Mutation.put("a", text("2")));
+
+        eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(joined(log, next)));
+        awaitEmptyOutbox(backend);
+        assertThat(awaitRecords("stream_shared", 1))
+                .extracting(RecordFormat::change)
+                .containsOnly(next.get(0));
     }
 
     @Test

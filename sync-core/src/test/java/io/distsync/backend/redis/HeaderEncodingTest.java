@@ -47,7 +47,8 @@ class HeaderEncodingTest {
 
     private static String text(RandomValues random) {
         return random.oneOf(
-                () -> random.text(1, 20, "ab=&,%+ \n\u0000é\u20ac"), () -> random.of("traceparent", "\ud83d\ude00"));
+                () -> random.text(1, 20, "ab=&,%+? \n\u0000é\u20ac\ud7ff\ud800\udc00"),
+                () -> random.of("traceparent", "\ud83d\ude00"));
     }
 
     private static byte[] otherBytes(RandomValues random) {

@@ -17,12 +17,16 @@ class ServerRightsTest {
     /** The handshake must not require their commands, because a user without caches may lack them. */
     private static final Set<String> CACHE_SCRIPTS = Set.of("cache.lua", "cache-write.lua");
 
+    /** The handshake must not require these commands, because a user from before the inventory may lack them. */
+    private static final Set<String> ADMIN_COMMANDS = Set.of("SCAN", "HSCAN", "MEMORY");
+
     @Test
     void permissionCheckCoversEveryCommandOfTheScripts() {
         Set<String> used = Repository.files("sync-core/src/main/resources/io/distsync/backend/redis", ".lua").stream()
                 .filter(script -> !script.endsWith("rights.lua"))
                 .filter(script -> CACHE_SCRIPTS.stream().noneMatch(script::endsWith))
                 .flatMap(script -> commands(Repository.read(script)))
+                .filter(command -> !ADMIN_COMMANDS.contains(command))
                 .collect(Collectors.toSet());
 
         assertThat(used).contains("HSET", "XADD", "ZADD");
@@ -39,6 +43,14 @@ class ServerRightsTest {
                 .filteredOn(command -> !checked.contains("'" + command + "'"))
                 .isNotEmpty()
                 .allMatch(command -> page.contains("`" + command + "`"));
+    }
+
+    @Test
+    void manualListsTheCommandsThatOnlyAdministrationNeeds() {
+        assertThat(ADMIN_COMMANDS).allSatisfy(command -> {
+            assertThat(Repository.read("docs/modes/redis.md")).contains("`" + command);
+            assertThat(Scripts.load("rights.lua")).doesNotContain("'" + command + "'");
+        });
     }
 
     private static Stream<String> commands(String script) {
