@@ -41,6 +41,12 @@ public record BackendInfo(
     /** The {@link #EVENT_CAPACITY} of a store that only its disk limits. */
     public static final String UNLIMITED = "unlimited";
 
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares the most bytes that its store can hold, as a
+     * decimal number. A restore refuses a larger backup before it writes anything.
+     */
+    public static final String QUOTA_BYTES = "quotaBytes";
+
     public BackendInfo {
         if (maxPayloadBytes < 1) {
             throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + maxPayloadBytes);

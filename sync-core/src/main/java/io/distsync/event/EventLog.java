@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class EventLog<E> {
 
     /** Appends are traced. The topic's listener only wakes readers, and would start a trace per commit. */
-    private static final TopicOwner OWNER = TopicOwner.declare("events:", Trait.UNTRACED_LISTENERS);
+    static final TopicOwner OWNER = TopicOwner.declare("events:", Trait.UNTRACED_LISTENERS);
 
     /** The topic's log only wakes readers and recognises resent commits. The events do not depend on it. */
     private static final TopicOptions.Retention RETENTION = TopicOptions.Retention.changes(20_000);

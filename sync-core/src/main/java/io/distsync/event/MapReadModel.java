@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapReadModel<E, V> extends ReadModel<E> {
 
-    private static final TopicOwner OWNER = TopicOwner.declare("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
+    static final TopicOwner OWNER = TopicOwner.declare("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final String FENCE = "owner";
     private static final String UPGRADE_FENCE = "upgrade";

@@ -19,9 +19,13 @@ record ProjectionDefinition<E>(EventLog<E> events, String name, ReadModel<E> mod
         return name + HANDLER_SUFFIX;
     }
 
+    static boolean isHandlerKey(String key) {
+        return key.endsWith(HANDLER_SUFFIX);
+    }
+
     /** Names the projection or the handler with the given key. */
     static String describe(String key) {
-        return key.endsWith(HANDLER_SUFFIX)
+        return isHandlerKey(key)
                 ? "event handler '" + Text.quote(key.substring(0, key.length() - HANDLER_SUFFIX.length())) + "'"
                 : "projection '" + Text.quote(key) + "'";
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The projections and event handlers of one event store: their shared records, and the open projections of this node. Thread-safe. */
 final class ProjectionRegistry {
 
-    private static final TopicOwner OWNER = TopicOwner.declare("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
+    static final TopicOwner OWNER = TopicOwner.declare("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private final SyncMap<ProjectionRecord> records;
     private final Scheduler scheduler;

@@ -47,8 +47,7 @@ public final class SyncJobs implements AutoCloseable {
 
     /* Threads. One mailbox holds all state, and tasks run on callback threads. The monitor orders scheduling with close(). */
 
-    private static final TopicOwner OWNER =
-            TopicOwner.declare("sync.jobs:", Trait.UNTRACED, Trait.COORDINATES_BY_WRITING);
+    static final TopicOwner OWNER = TopicOwner.declare("sync.jobs:", Trait.UNTRACED, Trait.COORDINATES_BY_WRITING);
 
     private static final int MAX_NAME_LENGTH = 500;
 

@@ -207,6 +207,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.write_failed",
             Level.WARN,
             "a job could not be registered, claimed or recorded; the node retries"),
+    BACKUP_WRITTEN("sync.backup.written", Level.INFO, "a backup is complete; the line counts the omitted entries"),
+    RESTORE_STARTED("sync.restore.started", Level.INFO, "this node imports a backup, or takes over an import"),
+    RESTORE_WAITING("sync.restore.waiting", Level.INFO, "another node imports the backup"),
+    RESTORE_COMPLETED("sync.restore.completed", Level.INFO, "the restored store is ready for use"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
     SHARDS_LEASE_LOST(
             "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),

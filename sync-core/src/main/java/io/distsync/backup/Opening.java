@@ -1,0 +1,59 @@
+package io.distsync.backup;
+
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.History;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicDetails;
+import io.distsync.internal.admin.StoreAccess;
+import io.distsync.version.Limits;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first reads of a topic, which a backup sends ahead for several topics. They are all that a small topic needs.
+ *
+ * @param fences the first fences, which were read after the page
+ * @param log the start of the log, if the backup keeps the log
+ */
+record Opening(
+        TopicDetails details,
+        Page page,
+        FenceListing fences,
+        @Nullable History log) {
+
+    /** Small, because the openings of a whole window are in memory. */
+    private static final int BYTES = 128 * 1024;
+
+    /** Reads in two round trips. The result is empty if the store has dropped the topic. */
+    static CompletionStage<Optional<Opening>> read(StoreRequests store, String topic) {
+        CompletionStage<Optional<TopicDetails>> described = store.admin().describe(topic);
+        return store.admin()
+                .peek(topic, Selection.first("", Limits.MAX_PAGE), BYTES)
+                .thenCompose(page -> described.thenCompose(details -> details.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : readRest(store, topic, details.get(), page)));
+    }
+
+    private static CompletionStage<Optional<Opening>> readRest(
+            StoreRequests store, String topic, TopicDetails details, Page page) {
+        CompletionStage<FenceListing> fences = store.admin().listFences(topic, null, Limits.MAX_PAGE);
+        if (!keepsLog(details) || page.more()) {
+            return fences.thenApply(first -> Optional.of(new Opening(details, page, first, null)));
+        }
+        return fences.thenCombine(
+                store.backend().history(topic, details.oldest(), isSmall(details) ? Limits.MAX_PAGE : 1),
+                (first, log) -> Optional.of(new Opening(details, page, first, log)));
+    }
+
+    static boolean keepsLog(TopicDetails details) {
+        return details.options().retention().changes() == Long.MAX_VALUE;
+    }
+
+    /** Returns whether a full page of the log is known to be small. */
+    static boolean isSmall(TopicDetails details) {
+        return !details.options().logPayloads() || (details.bytes() >= 0 && details.bytes() <= StoreAccess.PAGE_BYTES);
+    }
+}

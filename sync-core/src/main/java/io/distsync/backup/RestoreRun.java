@@ -1,0 +1,188 @@
+package io.distsync.backup;
+
+import io.distsync.backup.BackupProgress.Phase;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node's part in a restore. */
+final class RestoreRun {
+
+    /*
+     * The marker is written before the first part, and completed after the wait for the old leases and after the audit. A node that
+     * sees a complete marker therefore has nothing left to wait for. The importer's lease only avoids duplicate work. Two importers
+     * would do no harm, because they send the same parts and the store applies each part once.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(SyncBackups.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final long RENEWAL_NANOS = RestoreMarker.LEASE.toNanos() / 5;
+    private static final int PASSES = 3;
+
+    private final StoreRequests store;
+    private final RestoreOptions options;
+    private final ProgressReporter progress;
+    private final String leaseId = UUID.randomUUID().toString();
+    private boolean mayHaveWritten;
+    private long renewedNanos;
+
+    RestoreRun(StoreRequests store, RestoreOptions options, ProgressReporter progress) {
+        this.store = store;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    RestoreOutcome run(Path path) throws IOException {
+        RestoreMarker marker = RestoreMarker.read(store);
+        if (marker.state() == RestoreState.COMPLETE) {
+            idOf(path).ifPresent(id -> requireSameBackup(marker, id, path));
+            return RestoreOutcome.ALREADY_COMPLETE;
+        }
+        try (BackupFile file = BackupFile.open(path)) {
+            return takePart(file, file.verify(progress));
+        } catch (IOException | RuntimeException e) {
+            if (mayHaveWritten) {
+                throw new OutcomeUnknownException(
+                        "the restore of " + path
+                                + " may be unfinished, and the store must not be used until a node has completed it: "
+                                + e.getMessage(),
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<UUID> idOf(Path path) {
+        try (BackupFile file = BackupFile.open(path)) {
+            return Optional.of(file.id());
+        } catch (IOException | InvalidBackupException e) {
+            return Optional.empty(); // A complete restore does not need its file.
+        }
+    }
+
+    private static void requireSameBackup(RestoreMarker marker, UUID id, Object file) {
+        if (marker.backup() != null && !id.equals(marker.backup())) {
+            throw new RejectedException(file + " holds backup " + id + ", but the store "
+                    + (marker.state() == RestoreState.COMPLETE
+                            ? "was restored from backup " + marker.backup() + "; stop naming the file"
+                            : "has an unfinished restore of backup " + marker.backup() + "; restore that backup")
+                    + ", or use an empty store");
+        }
+    }
+
+    private RestoreOutcome takePart(BackupFile file, Manifest manifest) throws IOException {
+        BackupSummary summary = manifest.summary();
+        TargetCheck target = new TargetCheck(store, file, manifest);
+        target.requireCapacity();
+        boolean imported = false;
+        boolean waited = false;
+        while (true) {
+            RestoreMarker marker = RestoreMarker.read(store);
+            requireSameBackup(marker, summary.id(), file);
+            if (marker.state() == RestoreState.COMPLETE) {
+                LogEvent.RESTORE_COMPLETED
+                        .on(log)
+                        .log("The store is restored from backup {} of {}", summary.id(), summary.started());
+                return imported ? RestoreOutcome.IMPORTED : RestoreOutcome.AWAITED;
+            } else if (leaseId.equals(marker.importer())) {
+                imported = tryImport(file, manifest, marker);
+            } else if (marker.importer() != null) {
+                if (!waited) {
+                    LogEvent.RESTORE_WAITING.on(log).log("Waiting for another node to restore backup {}", summary.id());
+                    waited = true;
+                }
+                progress.report(new BackupProgress(Phase.WAITING_FOR_NODE, 0, 0, summary.fileBytes()));
+                store.pause(POLL_INTERVAL);
+            } else if (marker.state() == RestoreState.UNFINISHED || isStillEmpty(target)) {
+                mayHaveWritten = true;
+                marker.claim(store, summary.id(), leaseId);
+            }
+        }
+    }
+
+    /** Returns false if the topics that the check has found belong to a restore that has just started. */
+    private boolean isStillEmpty(TargetCheck target) throws IOException {
+        try {
+            target.requireEmpty();
+            return true;
+        } catch (RejectedException e) {
+            if (RestoreMarker.read(store).state() == RestoreState.NONE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns false if this node has lost the importer's lease. */
+    private boolean tryImport(BackupFile file, Manifest manifest, RestoreMarker marker) throws IOException {
+        BackupSummary summary = manifest.summary();
+        Duration leaseWait = Objects.requireNonNullElse(options.leaseWait(), summary.longestLease());
+        renewedNanos = store.time().nanos();
+        long leasesEndNanos = renewedNanos + leaseWait.toNanos();
+        LogEvent.RESTORE_STARTED
+                .on(log)
+                .log(
+                        "Restoring backup {} from {}: {} topics, {} bytes. The restore takes at least {}, so that the old leases end{}",
+                        summary.id(),
+                        file,
+                        summary.topics(),
+                        summary.fileBytes(),
+                        Text.of(leaseWait),
+                        options.leaseWait() != null || leaseWait.isZero()
+                                ? ""
+                                : "; topic '" + manifest.longestLease().topic() + "' had the longest one");
+        PartLoader loader = new PartLoader(store, file, manifest, marker.partBytes(), topic -> true);
+        for (int pass = 1; ; pass++) {
+            try {
+                loader.load(position -> step(Phase.LOADING, position, summary));
+                awaitLeases(leasesEndNanos, summary);
+                loader.audit(position -> step(Phase.CONFIRMING, position, summary));
+                long epoch = Math.max(Math.max(summary.highestEpoch() + 1, options.minimumEpoch()), store.wallMillis());
+                store.call(() -> store.admin().raiseEpoch(epoch));
+                marker.complete(store);
+                return true;
+            } catch (OvertakenException lostLease) {
+                return false;
+            } catch (PartLoader.LostPartException | RejectedException e) {
+                // A store that has lost a part rejects the next one. The audit also fails if the restore is complete
+                // and in use.
+                if (!RestoreMarker.renew(store, leaseId)) {
+                    return false;
+                }
+                if (pass == PASSES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void awaitLeases(long endNanos, BackupSummary summary) {
+        for (long left = endNanos - store.time().nanos();
+                left > 0;
+                left = endNanos - store.time().nanos()) {
+            step(Phase.WAITING_FOR_LEASES, new BackupFile.Position(summary.topics(), summary.fileBytes()), summary);
+            store.pause(Duration.ofNanos(Math.min(left, RENEWAL_NANOS)));
+        }
+    }
+
+    private void step(Phase phase, BackupFile.Position position, BackupSummary summary) {
+        long now = store.time().nanos();
+        if (now - renewedNanos >= RENEWAL_NANOS) {
+            renewedNanos = now;
+            if (!RestoreMarker.renew(store, leaseId)) {
+                throw new OvertakenException("the lease of the importer has ended");
+            }
+        }
+        progress.report(new BackupProgress(phase, position.topics(), position.bytes(), summary.fileBytes()));
+    }
+}

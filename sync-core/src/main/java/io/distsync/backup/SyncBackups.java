@@ -1,0 +1,223 @@
+package io.distsync.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.SyncBackend;
+import io.distsync.codec.Codec;
+import io.distsync.codec.JacksonCodec;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.internal.message.Text;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs up and restores the store of a backend.
+ *
+ * <pre>{@code
+ * SyncBackups.of(source).backUp(file);
+ * SyncBackups.of(target).restore(file, RestoreOptions.defaults());
+ * }</pre>
+ *
+ * <p>A backup holds the entries, versions, fences and options of each topic, and its log if the topic retains everything. It
+ * omits cached values and all entries with a lease or a time to live. Each topic is a state that the topic really had during the
+ * backup, but different topics are from different moments.
+ *
+ * <p>Instances are immutable and thread-safe. The operations block, and end with an exception if the thread is interrupted.
+ */
+public final class SyncBackups {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+    private final SyncBackend backend;
+    private final Codec codec;
+    private final Duration timeout;
+    private final Consumer<? super BackupProgress> listener;
+    private final TimeSource time;
+    private final @Nullable Scheduler scheduler;
+
+    private SyncBackups(
+            SyncBackend backend,
+            Codec codec,
+            Duration timeout,
+            Consumer<? super BackupProgress> listener,
+            TimeSource time,
+            @Nullable Scheduler scheduler) {
+        this.backend = requireNonNull(backend, "backend");
+        this.codec = requireNonNull(codec, "codec");
+        this.timeout = timeout;
+        this.listener = requireNonNull(listener, "listener");
+        this.time = requireNonNull(time, "time");
+        this.scheduler = scheduler;
+    }
+
+    /**
+     * Returns the operations for the store of a backend. Does not access the store. The operations fail with {@link
+     * RejectedException} if the backend has no {@link SyncBackend#admin()}.
+     */
+    public static SyncBackups of(SyncBackend backend) {
+        return new SyncBackups(
+                backend, JacksonCodec.create(), DEFAULT_TIMEOUT, progress -> {}, TimeSource.system(), null);
+    }
+
+    /**
+     * Returns a copy with the codec of the application. The default is {@link JacksonCodec#create()}. A backup copies all values
+     * as bytes, and decodes only the checkpoints that it has to compare with concurrent changes.
+     */
+    public SyncBackups withCodec(Codec value) {
+        return new SyncBackups(backend, value, timeout, listener, time, scheduler);
+    }
+
+    /**
+     * Returns a copy that retries a request for this long if the store is unavailable. The default is one minute. The time does
+     * not limit a whole backup or restore.
+     *
+     * @throws IllegalArgumentException unless the time is from 1 millisecond to 1 day
+     */
+    public SyncBackups withTimeout(Duration value) {
+        if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("the timeout must be from 1 ms to 1 day, but is " + Text.of(value));
+        }
+        return new SyncBackups(backend, codec, value, listener, time, scheduler);
+    }
+
+    /**
+     * Returns a copy that reports its progress, at the start of each phase and then up to ten times per second. The listener runs
+     * on the caller's thread. An exception from the listener ends the operation.
+     */
+    public SyncBackups withProgress(Consumer<? super BackupProgress> value) {
+        return new SyncBackups(backend, codec, timeout, value, time, scheduler);
+    }
+
+    /** Returns a copy that uses this clock and waits through this scheduler, which the caller closes. */
+    public SyncBackups withTime(TimeSource clock, Scheduler timer) {
+        return new SyncBackups(backend, codec, timeout, listener, clock, requireNonNull(timer, "timer"));
+    }
+
+    /**
+     * Writes a backup to a stream while the store stays in use. Flushes the stream, but does not close it. After a failure, the
+     * stream has no trailer, so no restore accepts it.
+     *
+     * @throws NotAppliedException if the store stays unavailable, has an unfinished restore, or changes too fast to be copied
+     */
+    public BackupSummary backUp(OutputStream out) throws IOException {
+        requireNonNull(out, "out");
+        try (StoreRequests store = connect()) {
+            return new BackupRun(store, codec, new ProgressReporter(listener, time), out).run();
+        } catch (UncheckedIOException e) {
+            throw requireNonNull(e.getCause());
+        }
+    }
+
+    /**
+     * Writes a backup to a file while the store stays in use. The file appears atomically once it is complete and on disk, and
+     * replaces an existing file. On a POSIX file system, only its owner can read it.
+     *
+     * @throws NotAppliedException as for {@link #backUp(OutputStream)}
+     */
+    public BackupSummary backUp(Path file) throws IOException {
+        Path target = file.toAbsolutePath();
+        if (Files.isDirectory(target)) {
+            throw new IllegalArgumentException("a backup needs the name of a file, but " + target + " is a directory");
+        }
+        Path directory = requireNonNull(target.getParent());
+        Path partial = Files.createTempFile(directory, ".backup-", ".partial"); // has the permissions rw-------
+        try {
+            BackupSummary summary;
+            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+                summary = backUp(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            forceDirectory(directory);
+            return summary;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private static void forceDirectory(Path directory) throws IOException {
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            try (FileChannel channel = FileChannel.open(directory)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /**
+     * Reads a whole file and checks it.
+     *
+     * @throws InvalidBackupException if the file is not a complete, undamaged backup in a format that this release knows
+     */
+    public static BackupSummary verify(Path file) throws IOException {
+        try (BackupFile backup = BackupFile.open(file)) {
+            return backup.verify(ProgressReporter.none()).summary();
+        }
+    }
+
+    /**
+     * Restores a file into an empty store, and returns when the store is ready for use. Stop the cluster that the file comes from
+     * first.
+     *
+     * <p>All nodes may make this call at the same time. One of them imports, and another one takes over if it dies. The call
+     * continues an unfinished restore of the same backup. After a complete restore, it changes nothing and does not need the file.
+     *
+     * @throws IOException if the file cannot be read; the call has written nothing
+     * @throws InvalidBackupException if {@link #verify} refuses the file; the call has written nothing
+     * @throws RejectedException if the store has other data, belongs to another backup, or is too small; the call has written
+     *     nothing
+     * @throws OutcomeUnknownException if the restore has started and may be {@linkplain RestoreState#UNFINISHED unfinished}
+     */
+    public RestoreOutcome restore(Path file, RestoreOptions options) throws IOException {
+        requireNonNull(file, "file");
+        requireNonNull(options, "options");
+        try (StoreRequests store = connect()) {
+            return new RestoreRun(store, options, new ProgressReporter(listener, time)).run(file);
+        }
+    }
+
+    /** Reads whether the store comes from a restore, with one request. A node must not use a store with an unfinished restore. */
+    public RestoreState restoreState() {
+        try (StoreRequests store = connect()) {
+            return RestoreMarker.read(store).state();
+        }
+    }
+
+    /**
+     * Verifies a file and loads some of its topics, so that the caller can read them through a private, local backend. This is not
+     * a restore: it leaves no marker, raises no epoch and does not wait for leases.
+     *
+     * @param topics selects the topics by name; the store must not have them yet
+     * @throws InvalidBackupException if {@link #verify} refuses the file
+     * @throws RejectedException if a selected topic exists, or has a value above the payload limit of the backend
+     */
+    public BackupSummary load(Path file, Predicate<String> topics) throws IOException {
+        requireNonNull(topics, "topics");
+        try (BackupFile backup = BackupFile.open(file);
+                StoreRequests store = connect()) {
+            Manifest manifest = backup.verify(new ProgressReporter(listener, time));
+            PartLoader loader = new PartLoader(store, backup, manifest, PartLoader.partBytes(store), topics);
+            loader.load(read -> {});
+            loader.audit(read -> {});
+            return manifest.summary();
+        }
+    }
+
+    private StoreRequests connect() {
+        return new StoreRequests(backend, timeout, time, Scheduler.givenOrThreaded(scheduler, "distsync-backup"));
+    }
+}
