@@ -22,6 +22,7 @@ class RaftArchitectureTest {
                     "org.slf4j..",
                     "org.jspecify..",
                     "org.apache.ratis..",
+                    "io.distsync.admin",
                     "io.distsync.backend",
                     "io.distsync.backend.raft",
                     "io.distsync.backend.support",

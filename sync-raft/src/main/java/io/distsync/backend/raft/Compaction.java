@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
@@ -54,6 +55,7 @@ final class Compaction {
     private volatile @Nullable String problem;
     private volatile @Nullable SnapshotInfo damaged;
     private long bytesSinceSnapshot;
+    private boolean closed;
 
     Compaction(Settings settings, SnapshotFiles files, Executor executor, Supplier<Capture> state, LongConsumer purge) {
         this.settings = settings;
@@ -75,6 +77,37 @@ final class Compaction {
         if (bytesSinceSnapshot >= threshold * thresholdFactor) {
             start();
         }
+    }
+
+    /** Writes a snapshot for an operator, after any running write. The snapshot has every entry that was applied before the call. */
+    synchronized CompletionStage<Reply> request() {
+        if (closed) {
+            return completedFuture(new Reply.Unavailable("member '" + settings.name() + "' is stopping"));
+        }
+        bytesSinceSnapshot = 0;
+        CompletableFuture<Reply> reply = writing.thenApplyAsync(idle -> compactOnRequest(), executor);
+        writing = reply.handle((result, failure) -> null);
+        return reply;
+    }
+
+    private Reply compactOnRequest() {
+        Capture capture = state.get();
+        long index = capture.position().getIndex();
+        if (index >= 0) {
+            compact(capture);
+        }
+        String failure = problem;
+        if (failure != null) {
+            return new Reply.Unavailable(failure);
+        }
+        return index >= 0 && files.latestIndex() >= index
+                ? new Reply.Done()
+                : new Reply.Unavailable("member '" + settings.name() + "' is still receiving the state");
+    }
+
+    /** Refuses further requests, because the next server may use the same directory. */
+    synchronized void refuseRequests() {
+        closed = true;
     }
 
     /** Waits for a running write. */

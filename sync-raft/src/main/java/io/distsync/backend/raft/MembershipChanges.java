@@ -167,10 +167,45 @@ final class MembershipChanges {
                         executor);
     }
 
+    /** Hands the leadership to the voter that an operator has chosen. Writes wait meanwhile, so that voter must keep up. */
+    CompletionStage<Reply> handOver(RunningGroup group, Request.Lead request) {
+        String name = request.name();
+        List<Peer> voters = group.membership().voters();
+        Peer successor = group.membership().named(name).filter(Peer::voter).orElse(null);
+        if (successor == null) {
+            return rejected("'" + name + "' is not among the voters " + names(voters));
+        }
+        if (name.equals(settings.name())) {
+            return completedFuture(new Reply.Done());
+        }
+        return exclusively(
+                group,
+                () -> responsive(List.of(successor), settings.electionTimeout())
+                        .thenComposeAsync(
+                                replying -> {
+                                    long lag = lags(group).getOrDefault(name, Long.MAX_VALUE);
+                                    if (replying.isEmpty()) {
+                                        return unavailable("member '" + name + "' does not reply to the leader");
+                                    }
+                                    if (lag > Settings.MAX_HEALTHY_LAG) {
+                                        return unavailable("member '" + name + "' is " + lag + " log entries behind");
+                                    }
+                                    return group.leads(request.term())
+                                            ? group.transferLeadership(
+                                                    successor,
+                                                    settings.requestTimeout().dividedBy(2))
+                                            : completedFuture(new Reply.Stale("term " + request.term() + " has ended"));
+                                },
+                                executor));
+    }
+
+    private static Map<String, Long> lags(RunningGroup group) {
+        return group.members().stream().collect(Collectors.toMap(RaftStatus.Member::name, RaftStatus.Member::lag));
+    }
+
     /** Ends this member's term. The most advanced voter that replies takes over, if there is one. */
     CompletionStage<Reply> resign(RunningGroup group) {
-        Map<String, Long> lags =
-                group.members().stream().collect(Collectors.toMap(RaftStatus.Member::name, RaftStatus.Member::lag));
+        Map<String, Long> lags = lags(group);
         return responsive(group.membership().without(settings.name()).voters(), settings.electionTimeout())
                 .thenComposeAsync(
                         voters -> {

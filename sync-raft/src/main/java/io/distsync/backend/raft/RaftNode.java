@@ -4,6 +4,7 @@ import io.distsync.backend.raft.RaftStartupException.Reason;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.SyncException;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 
 /** Assembles, starts and stops the parts of one member. Thread-safe. */
@@ -30,14 +33,14 @@ final class RaftNode implements AutoCloseable {
     private final Supervisor supervisor;
     private final TimeSource clock = TimeSource.system();
     private final OpenCalls changes =
-            new OpenCalls(() -> new OutcomeUnknownException("the backend closed during the membership change"));
+            new OpenCalls(() -> new OutcomeUnknownException("the backend closed before the result arrived"));
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftNode(Settings settings, Transport transport, MemberDirectory directory) {
         this.settings = settings;
         this.directory = directory;
         this.transport = transport;
-        router = new Router(settings, directory::identity, transport, appender);
+        router = new Router(settings, directory::identity, this::status, transport, appender);
         store = new ReplicatedStore(settings, router);
         supervisor = new Supervisor(settings, directory, transport, router, store, appender);
     }
@@ -83,6 +86,10 @@ final class RaftNode implements AutoCloseable {
 
     Supervisor supervisor() {
         return supervisor;
+    }
+
+    MemberCalls calls() {
+        return new MemberCalls(settings, router, transport);
     }
 
     StateDigest digest() {
@@ -141,15 +148,8 @@ final class RaftNode implements AutoCloseable {
         router.send(request)
                 .thenAcceptAsync(
                         reply -> {
-                            if (reply instanceof Reply.Done) {
-                                result.complete(null);
-                            } else if (reply instanceof Reply.Rejected) {
-                                result.completeExceptionally(new RejectedException(reply.reason()));
-                            } else if (reply instanceof Reply.Unknown) {
-                                result.completeExceptionally(new OutcomeUnknownException(
-                                        "the membership change was not confirmed: " + reply.reason()));
-                            } else if (clock.nanos() - deadlineNanos >= 0) {
-                                result.completeExceptionally(new BackendUnavailableException(reply.reason()));
+                            if (!(reply instanceof Reply.Unavailable) || clock.nanos() - deadlineNanos >= 0) {
+                                complete(result, reply, "the membership change");
                             } else {
                                 store.loop()
                                         .scheduler()
@@ -157,6 +157,34 @@ final class RaftNode implements AutoCloseable {
                             }
                         },
                         store.loop());
+    }
+
+    /**
+     * Makes one of the {@link #calls()}, and converts its reply.
+     *
+     * @param stale creates the exception for a {@link Reply.Stale} from its reason
+     */
+    CompletionStage<Void> perform(Supplier<CompletionStage<Reply>> call, Function<String, SyncException> stale) {
+        return changes.start(result -> call.get().thenAccept(reply -> {
+            if (reply instanceof Reply.Stale) {
+                result.completeExceptionally(stale.apply(reply.reason()));
+            } else {
+                complete(result, reply, "the request");
+            }
+        }));
+    }
+
+    private static void complete(CompletableFuture<Void> result, Reply reply, String subject) {
+        if (reply instanceof Reply.Done) {
+            result.complete(null);
+        } else if (reply instanceof Reply.Rejected) {
+            result.completeExceptionally(new RejectedException(reply.reason()));
+        } else if (reply instanceof Reply.Unavailable) {
+            result.completeExceptionally(new BackendUnavailableException(reply.reason()));
+        } else {
+            result.completeExceptionally(
+                    new OutcomeUnknownException(subject + " was not confirmed: " + reply.reason()));
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
@@ -14,6 +15,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
@@ -158,6 +160,47 @@ public final class RaftSyncBackend implements SyncBackend {
      */
     public CompletionStage<Void> removeMember(String name) {
         return node.change(new Request.Remove(Peer.checkName("member name", name)));
+    }
+
+    /**
+     * Moves the leadership to a voter. Calls wait during the move, and leases continue. The stage completes when the voter has
+     * won the election, or immediately if it already leads.
+     *
+     * <p>Any member accepts this call. The stage fails with a {@link RejectedException} if the term has ended, the name is not
+     * that of a voter, or the leader runs an earlier release. It fails with another {@link
+     * io.distsync.error.NotAppliedException} if no member leads, or if the voter is silent or lags. After an {@link
+     * io.distsync.error.OutcomeUnknownException}, {@link #status()} shows the leader.
+     *
+     * @param term the {@linkplain RaftStatus#term() term} that the caller has seen
+     */
+    public CompletionStage<Void> transferLeadership(String name, long term) {
+        Peer.checkName("member name", name);
+        return node.perform(() -> node.calls().lead(name, term), RejectedException::new);
+    }
+
+    /**
+     * Makes a member write a snapshot of its state and shorten its log. The stage completes when the snapshot is on that
+     * member's disk.
+     *
+     * <p>Any member accepts this call, even without a majority. The stage fails with a {@link RejectedException} if the member
+     * is unknown, is in another term, or runs an earlier release. Otherwise, it has the outcomes of {@link #addMember}.
+     *
+     * @param term the {@linkplain RaftStatus#term() term} that the caller has seen
+     */
+    public CompletionStage<Void> takeSnapshot(String name, long term) {
+        Peer.checkName("member name", name);
+        return node.perform(() -> node.calls().snapshot(name, term), RejectedException::new);
+    }
+
+    /**
+     * Returns the kind {@code raft} of the inventory. It lists the members, even without a majority, and offers the actions
+     * {@code lead} and {@code snapshot}.
+     *
+     * @param timeout the longest time that a method of the kind blocks
+     */
+    public ResourceKind inventory(Duration timeout) {
+        return new RaftInventory(
+                node, Builder.checkRange("timeout", timeout, Duration.ofMillis(1), Duration.ofDays(365)));
     }
 
     /** Stops this member, which remains part of the cluster. A leader first transfers its leadership. */

@@ -32,6 +32,37 @@ sealed interface Reply {
     /** A log index that covers every write completed before the request, and the leader's log time. */
     record ReadPoint(long index, long logMillis) implements Reply {}
 
+    /** The part of a member's {@link RaftStatus} that describes the member itself. */
+    record Status(
+            RaftStatus.Role role,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            boolean hasMajority,
+            @Nullable String problem)
+            implements Reply {
+
+        static Status of(RaftStatus status) {
+            return new Status(
+                    status.role(),
+                    status.term(),
+                    status.commitIndex(),
+                    status.appliedIndex(),
+                    status.snapshotIndex(),
+                    status.hasMajority(),
+                    status.problem());
+        }
+    }
+
+    /** The request had no effect, because it names a term that is not the current one. */
+    record Stale(String reason) implements Reply {
+
+        static Stale of(long expected, long actual) {
+            return new Stale("the term is " + actual + ", not " + expected);
+        }
+    }
+
     /** The request had no effect, and a retry may succeed. */
     record Unavailable(String reason) implements Reply {}
 
@@ -58,6 +89,12 @@ sealed interface Reply {
             greeting.identity().write(out.number('G'));
             out.list(greeting.voters(), out::text).number(greeting.format()).flag(greeting.hasMajority());
             greeting.lineage().write(out);
+        } else if (this instanceof Status status) {
+            out.number('S').text(status.role().name()).number(status.term());
+            out.number(status.commitIndex()).number(status.appliedIndex()).number(status.snapshotIndex());
+            out.flag(status.hasMajority()).optional(status.problem(), out::text);
+        } else if (this instanceof Stale) {
+            out.number('O').text(reason());
         } else if (this instanceof Unknown) {
             out.number('?').text(reason());
         } else {
@@ -82,6 +119,16 @@ sealed interface Reply {
                         in.hasMore() ? in.integer() : Format.FIRST,
                         in.hasMore() && in.flag(),
                         Lineage.read(in));
+            case 'S' ->
+                new Status(
+                        RaftStatus.Role.valueOf(in.text()),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.flag(),
+                        in.optional(in::text));
+            case 'O' -> new Stale(in.text());
             case '?' -> new Unknown(in.text());
             case 'R' -> new Rejected(in.text());
             case 'U' -> new Unavailable(in.text());

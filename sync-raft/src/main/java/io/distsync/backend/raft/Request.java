@@ -24,6 +24,15 @@ sealed interface Request {
     /** Asks the leader to remove a member. */
     record Remove(String name) implements Request {}
 
+    /** Asks any node for its {@link Reply.Status}. Requires format 2. */
+    record Status() implements Request {}
+
+    /** Asks the leader of a term to hand its role to a member. Requires format 2. */
+    record Lead(String name, long term) implements Request {}
+
+    /** Asks a member to write a snapshot, if it is still in the term. Requires format 2. */
+    record Snapshot(long term) implements Request {}
+
     default void write(Encoder out) {
         if (this instanceof Propose propose) {
             propose.proposal().write(out.number('P'));
@@ -35,6 +44,12 @@ sealed interface Request {
             out.number('A').text(add.name()).text(add.address());
         } else if (this instanceof Remove remove) {
             out.number('R').text(remove.name());
+        } else if (this instanceof Lead lead) {
+            out.number('L').text(lead.name()).number(lead.term());
+        } else if (this instanceof Snapshot snapshot) {
+            out.number('C').number(snapshot.term());
+        } else if (this instanceof Status) {
+            out.number('S');
         } else {
             out.number(this instanceof Hello ? 'H' : 'T');
         }
@@ -48,6 +63,9 @@ sealed interface Request {
             case 'J' -> new Join(Peer.read(in));
             case 'A' -> new Add(in.text(), in.text());
             case 'R' -> new Remove(in.text());
+            case 'L' -> new Lead(in.text(), in.number());
+            case 'C' -> new Snapshot(in.number());
+            case 'S' -> new Status();
             case 'H' -> new Hello();
             case 'T' -> new Term();
             default -> throw Decoder.unknown("request", tag);

@@ -21,6 +21,7 @@ final class Router implements LeaderLink {
 
     private final Settings settings;
     private final Supplier<Identity> identity;
+    private final Supplier<RaftStatus> status;
     private final Transport transport;
     private final Executor appender;
     private final MembershipChanges changes;
@@ -29,9 +30,15 @@ final class Router implements LeaderLink {
     private @Nullable LeaderDuties duties;
     private volatile boolean hasMajority;
 
-    Router(Settings settings, Supplier<Identity> identity, Transport transport, Executor appender) {
+    Router(
+            Settings settings,
+            Supplier<Identity> identity,
+            Supplier<RaftStatus> status,
+            Transport transport,
+            Executor appender) {
         this.settings = settings;
         this.identity = identity;
+        this.status = status;
         this.transport = transport;
         this.appender = appender;
         this.changes = new MembershipChanges(settings, identity, transport, appender);
@@ -110,12 +117,24 @@ final class Router implements LeaderLink {
         if (request instanceof Request.Hello) {
             return completedFuture(greeting());
         }
+        if (request instanceof Request.Status) {
+            return completedFuture(Reply.Status.of(status.get()));
+        }
         RunningGroup current = group;
         if (current == null || !envelope.addressee().equals(current.self().id())) {
             return completedFuture(new Reply.Unavailable("member " + envelope.addressee() + " is not running"));
         }
         if (request instanceof Request.Term) {
             return completedFuture(termOf(current));
+        }
+        if (request instanceof Request.Snapshot snapshot) {
+            long term = current.term();
+            return term == snapshot.term()
+                    ? current.machine().compaction().request()
+                    : completedFuture(Reply.Stale.of(snapshot.term(), term));
+        }
+        if (request instanceof Request.Lead lead && lead.term() != current.term()) {
+            return completedFuture(Reply.Stale.of(lead.term(), current.term()));
         }
         // A joining node does not know the leader, which may even be missing from its settings.
         return request instanceof Request.Join ? send(request) : serveAsLeader(request);
@@ -129,6 +148,9 @@ final class Router implements LeaderLink {
         }
         if (request instanceof Request.Propose propose) {
             return active.get().append(propose.proposal());
+        }
+        if (request instanceof Request.Lead lead) {
+            return changes.handOver(current, lead);
         }
         return request instanceof Request.ReadIndex read
                 ? active.get().readPoint(read)

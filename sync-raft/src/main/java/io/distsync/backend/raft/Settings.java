@@ -44,8 +44,11 @@ record Settings(
 
     static final int MAX_PENDING_BYTES = 64 << 20;
 
-    /** Bounds a membership change, which includes the transfer of the state. */
+    /** Bounds a membership change, which includes the transfer of the state, and a snapshot on request. */
     static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
+
+    /** The number of committed log entries by which a healthy member may trail the others. */
+    static final long MAX_HEALTHY_LAG = 1_000;
 
     boolean isStandalone() {
         return voters.isEmpty();

@@ -264,6 +264,7 @@ final class TopicStateMachine extends BaseStateMachine {
             markApplied();
             closed = true;
         }
+        compaction.refuseRequests();
         awaitBackgroundWork();
     }
 

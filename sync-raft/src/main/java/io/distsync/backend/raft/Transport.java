@@ -90,8 +90,16 @@ final class Transport implements AutoCloseable {
     }
 
     CompletableFuture<Reply> call(Peer peer, Request request) {
-        boolean change = request instanceof Request.Add || request instanceof Request.Remove;
-        return send(peer.address(), new Envelope(peer.id(), request), change ? Settings.CHANGE_TIMEOUT : timeout);
+        return send(peer.address(), new Envelope(peer.id(), request), limitOf(request));
+    }
+
+    private Duration limitOf(Request request) {
+        if (request instanceof Request.Add
+                || request instanceof Request.Remove
+                || request instanceof Request.Snapshot) {
+            return Settings.CHANGE_TIMEOUT;
+        }
+        return request instanceof Request.Lead ? timeout.multipliedBy(2) : timeout;
     }
 
     private CompletableFuture<Reply> send(String address, Envelope envelope, Duration limit) {

@@ -2,7 +2,7 @@
  * A backend that replicates its topics among the application's own nodes, on Apache Ratis. See {@link
  * io.distsync.backend.raft.RaftSyncBackend}.
  *
- * <p>The implementation has four parts:
+ * <p>The implementation has five parts:
  *
  * <ul>
  *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics}. {@code Compaction}
@@ -11,6 +11,8 @@
  *       ReadBarrier} send them through the {@code Router} to the leader's {@code Leadership}, which checks
  *       the {@code Quota}. {@code LeaderDuties} adds the leader's own commands.
  *   <li>Membership: {@code Discovery} follows the {@code BootstrapRule}, and the leader runs {@code MembershipChanges}.
+ *   <li>Operations: {@code RaftStoreAdmin} lists and loads topics. {@code RaftInventory} describes the members through {@code
+ *       MemberCalls}. {@code OfflineReader} reads the directory of a stopped member.
  *   <li>Server: {@code Supervisor} runs a {@code RatisServer} in a {@code MemberDirectory}, behind a {@code PortGuard}.
  *       {@code Recovery} checks the files first. {@code DiskWatch} and {@code StateWatch} report problems.
  * </ul>

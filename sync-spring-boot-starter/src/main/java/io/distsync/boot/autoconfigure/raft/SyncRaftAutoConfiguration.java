@@ -1,9 +1,11 @@
 package io.distsync.boot.autoconfigure.raft;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,7 +14,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Auto-configuration for the health, the meters and the endpoint of a Raft member. It also covers a {@link
+ * Auto-configuration for the health, the meters, the inventory and the endpoint of a Raft member. It also covers a {@link
  * RaftSyncBackend} that the application defines.
  */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
@@ -26,5 +28,11 @@ public final class SyncRaftAutoConfiguration {
     @RegisterReflectionForBinding(RaftStatus.class)
     RaftStatusSection syncRaftStatusSection(RaftSyncBackend backend) {
         return new RaftStatusSection(backend::status);
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftSyncBackend.class)
+    ResourceKind syncRaftInventory(RaftSyncBackend backend, SyncProperties sync) {
+        return backend.inventory(sync.timeout());
     }
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.Selection;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -68,6 +70,8 @@ class RaftModeTest {
         assertRefused(node("a", "sync.raft.discard-log-from=-1"), "Change sync.raft.discard-log-from");
         node("a", "sync.raft.quota=3MB").run(context -> {
             assertThat(greeting(context)).isEqualTo("hello");
+            assertThat(context.getBean("syncRaftInventory", ResourceKind.class).find("a", ResourceQuery.defaults()))
+                    .hasValueSatisfying(member -> assertThat(member.details()).containsEntry("role", "leader"));
             MeterRegistry registry = new SimpleMeterRegistry();
             context.getBean("syncRaftMeters", MeterBinder.class).bindTo(registry);
             DocumentedMeters.assertRegistered(
