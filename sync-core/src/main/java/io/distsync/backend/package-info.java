@@ -1,6 +1,6 @@
 /**
  * The service provider interface (SPI) that connects distsync to a store. This page and {@link SyncBackend} are the whole
- * contract. The package {@code io.distsync.backend.support} has the parts from which to build a backend.
+ * mandatory contract. The package {@code io.distsync.backend.support} has the parts from which to build a backend.
  *
  * <p>A store holds topics. Each topic has keyed entries and a log of changes. The version of the latest change is the
  * <i>head</i> of the topic. Commits and reads of one topic are linearizable. There is no order between topics. A topic
@@ -89,6 +89,12 @@
  *
  * <p>A store with its own wall clock reports it through {@link SyncBackend#readClock()}, so that a node with a wrong clock
  * runs no jobs.
+ *
+ * <h2>Administration</h2>
+ *
+ * <p>A backend may offer a {@link StoreAdmin} through {@link SyncBackend#admin()}. The inventory and backups use it to list and
+ * inspect topics. A restore uses it to load topics with the versions of another store, so the links of a loaded log can be any
+ * 64-bit numbers.
  *
  * <h2>Failures</h2>
  *

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.backend.Answers.answer;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,11 +9,16 @@ import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.TopicPart;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.postgres.PostgresVersion;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -20,6 +26,7 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +150,8 @@ class PostgresPlansTest {
             map.keepAlive(List.of(new Lease("map", round, "holder"), new Lease("map", "absent", "holder")));
             backend.history("map", head, 3).toCompletableFuture().join();
 
+            administer(backend.admin().orElseThrow(), round);
+
             map.put("read", "value", LeaseOptions.ttl(Duration.ofMillis(1)));
             await().until(() -> map.get("read").isEmpty());
             Set<String> ended = ConcurrentHashMap.newKeySet();
@@ -158,6 +167,28 @@ class PostgresPlansTest {
         await().until(() ->
                 backend.history("idle", Version.ABSENT, 1).toCompletableFuture().join() instanceof History.Changes log
                         && log.head().isAbsent());
+    }
+
+    private static void administer(StoreAdmin admin, String round) {
+        answer(admin.listTopics(TopicFilter.ALL, null, 3));
+        answer(admin.describe("map"));
+        answer(admin.peek("map", Selection.keys(round, "absent"), 100));
+        answer(admin.peek("map", Selection.first("", 3), 100));
+        answer(admin.peek("map", Selection.last("", 1_000), 1));
+        answer(admin.listFences("map", null, 3));
+        answer(admin.raiseEpoch(1));
+        Version head = new Version(1, 1, 1);
+        List<Entry> entries = List.of(new Entry("key", Payload.ofInteger(1), head, null));
+        answer(admin.load(new TopicPart(
+                "loaded-" + round,
+                0,
+                true,
+                TopicOptions.defaults(),
+                head,
+                List.of(),
+                entries,
+                List.of("absent"),
+                Map.of("fence", head))));
     }
 
     /** A session reports its counts when it ends. The counts of a later session reveal that these reports have arrived. */

@@ -102,6 +102,7 @@ class TopicStoreComparisonTest {
                 }
             }
             reference.compareHistory();
+            reference.verifyCounts();
         });
 
         assertThat(kinds)
@@ -192,6 +193,16 @@ class TopicStoreComparisonTest {
             }
             assertThat(describe(actual)).as("%s", commit).isEqualTo(describe(expected));
             count(actual == null ? REJECTED : actual.getClass().getSimpleName());
+        }
+
+        /** The head counts the entries and the leases, so that {@code sync_describe} need not visit them. */
+        void verifyCounts() {
+            assertThat(store.holds("""
+                    (entries, leases) = (stored, leased) AND longest_ttl >= coalesce(longest, 0) FROM sync_topic t, LATERAL (
+                        SELECT count(*), count(lease), max(ttl) FROM sync_entry WHERE topic = t.topic) e (stored, leased, longest)
+                    WHERE topic = '%s'""".formatted(topic)))
+                    .as("the counts in the head match the entries")
+                    .isTrue();
         }
 
         void compareHistory() {

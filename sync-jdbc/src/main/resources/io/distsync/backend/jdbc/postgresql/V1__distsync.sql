@@ -276,7 +276,9 @@ BEGIN
     IF head.incarnation <> sync_incarnation() OR head.next_epoch < v_minimum
             OR p_epoch > head.epoch OR p_epoch = head.epoch AND p_revision > head.revision THEN
         PERFORM sync_require_complete();
-        UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1, v_minimum),
+        -- The minimum may be ahead of the clock, and lost commits may have used it.
+        UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1,
+                    v_minimum + (incarnation <> sync_incarnation())::integer),
                 incarnation = sync_incarnation()
             WHERE topic = p_topic RETURNING * INTO head;
     END IF;
