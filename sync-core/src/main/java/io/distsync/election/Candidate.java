@@ -64,6 +64,7 @@ final class Candidate implements Candidacy {
     private Scheduler.@Nullable Cancellable idleTimer;
     private boolean electedIsRunning;
     private boolean electedFailedRecently;
+    private boolean deposed;
     private boolean healthy;
     private boolean leaving;
     private boolean stopped;
@@ -176,7 +177,11 @@ final class Candidate implements Candidacy {
         if (term != null || (succession != null && succession.leader() != null && !succession.isLedBy(id))) {
             decided.complete(null);
         }
-        perform(ElectionRule.next(self(), succession, elections.runtime().time().nanos()));
+        long now = elections.runtime().time().nanos();
+        perform(
+                deposed
+                        ? ElectionRule.nextAfterDeposition(self(), succession, now)
+                        : ElectionRule.next(self(), succession, now));
     }
 
     private Self self() {
@@ -228,6 +233,7 @@ final class Candidate implements Candidacy {
         topic.commit(prepare, entry.put(member()), () -> {
             releaseQueueEntry();
             queueEntry = entry;
+            deposed = false;
         });
     }
 
@@ -319,6 +325,7 @@ final class Candidate implements Candidacy {
             LogEvent.ELECTION_TERM_ENDED
                     .on(log)
                     .log("Election '{}': this node is no longer the leader: {}", name, reason);
+            deposed = reason == RevocationReason.GONE;
             ended.end(reason);
             if (!electedIsRunning) {
                 revoke(ended, reason);

@@ -64,6 +64,19 @@ final class ElectionRule {
         return self.term() == null ? nextAsWaiter(self, succession) : nextAsLeader(self, self.term(), succession, now);
     }
 
+    /**
+     * Works like {@link #next} for a candidate whose leader entry was deleted by someone else. It joins again only when another
+     * candidate leads or none waits, because a high priority would otherwise undo an operator's step-down.
+     */
+    static Step nextAfterDeposition(Self self, @Nullable Succession succession, long now) {
+        Step step = next(self, succession, now);
+        boolean othersGoFirst = succession != null
+                && succession.leader() == null
+                && succession.next() != null
+                && succession.waiting(self.id()) == null;
+        return step instanceof Join && othersGoFirst ? new Idle(null) : step;
+    }
+
     private static Step nextAsWaiter(Self self, Succession succession) {
         Entry leader = succession.leader();
         if (leader != null && succession.isLedBy(self.id())) {

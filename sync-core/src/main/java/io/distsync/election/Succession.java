@@ -22,8 +22,7 @@ final class Succession {
     static final String QUEUE_PREFIX = "candidate/";
 
     /** The order of election: highest priority first, then oldest entry first. */
-    private static final Comparator<Entry> ORDER = Comparator.comparing(
-                    (Entry entry) -> -(long) entry.member.priority())
+    static final Comparator<Entry> ORDER = Comparator.comparing((Entry entry) -> -(long) entry.member.priority())
             .thenComparing(Entry::version);
 
     /**

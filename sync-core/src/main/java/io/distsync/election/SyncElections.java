@@ -5,7 +5,9 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.admin.NamedTopics;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -134,6 +136,15 @@ public final class SyncElections implements AutoCloseable {
     }
 
     /**
+     * Returns the kind {@code elections} for a {@link io.distsync.admin.SyncAdmin}. It lists the elections of the whole cluster that
+     * have this prefix, and offers to make a leader step down. Performs no I/O.
+     */
+    public ResourceKind inventory() {
+        return new ElectionInventory(
+                new NamedTopics<>(runtime.service(), runtime.prefix(), StoredCandidate.class, SyncElections::topic));
+    }
+
+    /**
      * Ends all terms and leaves all elections in parallel; see {@link Candidacy#close()}. Then abandons the remaining
      * candidacies, which takes at most five more seconds. A call from a {@link LeadershipListener} does not wait. Never
      * throws.
@@ -153,12 +164,15 @@ public final class SyncElections implements AutoCloseable {
     }
 
     private SyncMap<StoredCandidate> open(String name) {
-        Topic<StoredCandidate> topic = Topic.of(TopicName.of(runtime.prefix(), name), StoredCandidate.class)
-                .withIdleExpiry(IDLE_EXPIRY);
+        Topic<StoredCandidate> topic = topic(TopicName.of(runtime.prefix(), name));
         if (closed) {
             throw closedException(name);
         }
         return runtime.service().map(topic);
+    }
+
+    private static Topic<StoredCandidate> topic(String topicName) {
+        return Topic.of(topicName, StoredCandidate.class).withIdleExpiry(IDLE_EXPIRY);
     }
 
     private static ServiceClosedException closedException(String name) {

@@ -3,6 +3,7 @@ package io.distsync.lock;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.LeaseQueues;
@@ -179,6 +180,14 @@ public final class SyncLocks implements AutoCloseable {
      */
     public List<HoldStatus> status() {
         return queues.status();
+    }
+
+    /**
+     * Returns the kind {@code locks} for a {@link io.distsync.admin.SyncAdmin}. It lists the busy locks of the whole cluster that have
+     * this prefix, and offers to release a holder or a minimum hold. This method does not contact the store.
+     */
+    public ResourceKind inventory() {
+        return new LockInventory(queues);
     }
 
     /**

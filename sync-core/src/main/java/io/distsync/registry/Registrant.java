@@ -2,6 +2,7 @@ package io.distsync.registry;
 
 import static io.distsync.internal.message.Text.printable;
 
+import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
@@ -258,22 +259,33 @@ final class Registrant {
         callers.startWrite();
         StoredInstance value =
                 new StoredInstance(entry.leaseId(), options.lease().toMillis(), lastSent);
-        send(entry.put(value), expected, () -> onWritten(requested), failure -> onWriteFailed(requested, failure));
+        send(
+                entry.put(value),
+                expecting(expected),
+                () -> onWritten(requested),
+                failure -> onWriteFailed(requested, failure));
     }
 
     private void delete(@Nullable Version known) {
         // Without a known version, the conflict reveals which registration wrote the entry.
         Version expected = known == null ? Version.ABSENT : known;
-        send(entry.delete(), expected, () -> transition(RegistrationState::ended), this::onDeleteFailed);
+        Consumer<CommitBuilder<StoredInstance>> prepare = expected.isAbsent()
+                ? expecting(expected)
+                : expecting(expected).andThen(commit -> commit.delete(OutOfServiceMark.key(id)));
+        send(entry.delete(), prepare, () -> transition(RegistrationState::ended), this::onDeleteFailed);
+    }
+
+    private Consumer<CommitBuilder<StoredInstance>> expecting(@Nullable Version version) {
+        return version == null ? commit -> {} : commit -> commit.expect(id, version);
     }
 
     private void send(
             Write<StoredInstance> write,
-            @Nullable Version expected,
+            Consumer<CommitBuilder<StoredInstance>> prepare,
             Runnable onApplied,
             Consumer<Throwable> onFailure) {
         committer.commit(
-                expected == null ? commit -> {} : commit -> commit.expect(id, expected),
+                prepare,
                 List.of(write),
                 outcome -> {
                     if (outcome instanceof CommitOutcome.Conflict<StoredInstance> conflict) {

@@ -7,6 +7,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +26,17 @@ import java.util.TreeMap;
  */
 final class Roster {
 
-    private record Listing(ServiceInstance instance, long leaseNanos, boolean suspect) {
+    private record Listing(StoredInstance stored, long leaseNanos, boolean suspect) {
 
         Listing asSuspect() {
-            return new Listing(instance, leaseNanos, true);
+            return new Listing(stored, leaseNanos, true);
         }
     }
 
     private final Map<String, Listing> listings = new TreeMap<>();
+
+    /** The {@linkplain OutOfServiceMark marks} by key. */
+    private final Map<String, StoredInstance> marks = new HashMap<>();
 
     /** The version of the last known change. */
     private Version position = Version.ABSENT;
@@ -60,6 +64,7 @@ final class Roster {
             present.add(entry.key());
             changed |= present(entry.key(), entry.value());
         }
+        changed |= marks.keySet().retainAll(present);
         for (String id : List.copyOf(listings.keySet())) {
             if (!present.contains(id)) {
                 changed |= onMissing(id, now);
@@ -80,6 +85,8 @@ final class Roster {
             position = change.versioned().version();
             if (change.versioned().present()) {
                 changed |= present(change.key(), change.versioned().value());
+            } else if (OutOfServiceMark.isKey(change.key())) {
+                changed |= marks.remove(change.key()) != null;
             } else if (change.cause() == Change.Cause.EXPIRED) {
                 changed |= onMissing(change.key(), now);
             } else {
@@ -135,17 +142,23 @@ final class Roster {
 
     /** Returns the instances sorted by id. */
     List<ServiceInstance> instances() {
-        return listings.values().stream().map(Listing::instance).toList();
+        return listings.values().stream()
+                .map(listing -> OutOfServiceMark.apply(marks, listing.stored))
+                .toList();
     }
 
     private boolean present(String id, StoredInstance stored) {
-        Listing now = new Listing(
-                stored.instance(), Duration.ofMillis(stored.leaseMillis()).toNanos(), false);
+        if (OutOfServiceMark.isKey(id)) {
+            return !stored.equals(marks.put(id, stored));
+        }
+        Listing now =
+                new Listing(stored, Duration.ofMillis(stored.leaseMillis()).toNanos(), false);
         Listing before = listings.put(id, now);
         if (before != null && before.suspect) {
             suspectCount--;
         }
-        return before == null || !before.instance.equals(now.instance);
+        return before == null
+                || !OutOfServiceMark.apply(marks, before.stored).equals(OutOfServiceMark.apply(marks, stored));
     }
 
     private boolean onMissing(String id, long now) {

@@ -1,14 +1,17 @@
 package io.distsync.registry;
 
+import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.admin.NamedTopics;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -27,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 
 /**
  * A cluster-wide service registry. An instance stays listed for as long as it renews its lease. Each node keeps an
@@ -152,6 +156,10 @@ public final class SyncRegistry implements AutoCloseable {
     }
 
     static ServiceInstance validate(ServiceInstance instance, RegistrationOptions options) {
+        if (OutOfServiceMark.isKey(instance.id())) {
+            throw new IllegalArgumentException("the id of an instance must not start with '"
+                    + OutOfServiceMark.KEY_PREFIX + "', but is '" + Text.quote(instance.id()) + "'");
+        }
         int size = instance.metadata().entrySet().stream()
                 .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
                 .sum();
@@ -237,13 +245,32 @@ public final class SyncRegistry implements AutoCloseable {
     }
 
     private static ServiceSnapshot snapshot(String service, MapPage<StoredInstance> stored) {
-        List<ServiceInstance> instances =
-                stored.entries().stream().map(entry -> entry.value().instance()).toList();
+        Map<String, StoredInstance> marks = stored.entries().stream()
+                .filter(entry -> OutOfServiceMark.isKey(entry.key()))
+                .collect(Collectors.toMap(MapEntry::key, MapEntry::value));
+        List<ServiceInstance> instances = stored.entries().stream()
+                .filter(entry -> !marks.containsKey(entry.key()))
+                .map(entry -> OutOfServiceMark.apply(marks, entry.value()))
+                .toList();
         return ServiceSnapshot.of(service, stored.head(), instances);
     }
 
     private Topic<StoredInstance> topic(String name) {
-        return Topic.of(TopicName.of(runtime.prefix(), name), StoredInstance.class);
+        return topicNamed(TopicName.of(runtime.prefix(), name));
+    }
+
+    private static Topic<StoredInstance> topicNamed(String topicName) {
+        return Topic.of(topicName, StoredInstance.class);
+    }
+
+    /**
+     * Returns the kind {@code instances} for a {@link io.distsync.admin.SyncAdmin}. It lists the services of the whole cluster that
+     * have this prefix, and offers to take an instance out of service. Views then show it as {@link InstanceStatus#DRAINING} instead
+     * of {@link InstanceStatus#UP}, until an operator puts it back or a new registration replaces it. Performs no I/O.
+     */
+    public ResourceKind inventory() {
+        return new InstanceInventory(
+                new NamedTopics<>(runtime.service(), runtime.prefix(), StoredInstance.class, SyncRegistry::topicNamed));
     }
 
     // --- closing ----------------------------------------------------------------------------------------------------

@@ -166,6 +166,7 @@ public final class SyncSemaphore {
         SyncSemaphores.requirePermits(permits, 0);
         var unused = map.put(CAPACITY, capacity(permits));
         lastCapacity = permits;
+        queues.notifyHolders(map.topic().name()); // The inventory can no longer derive the holders from the capacity.
     }
 
     /** Reads the total number of permits from the store. */

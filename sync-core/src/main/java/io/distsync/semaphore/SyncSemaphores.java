@@ -3,6 +3,7 @@ package io.distsync.semaphore;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.HoldOptions;
@@ -90,6 +91,14 @@ public final class SyncSemaphores implements AutoCloseable {
      */
     public List<HoldStatus> status() {
         return queues.status();
+    }
+
+    /**
+     * Returns the kind {@code semaphores} for a {@link io.distsync.admin.SyncAdmin}. It lists the semaphores of the whole cluster that
+     * have this prefix, and offers to release the permits of a holder. This method does not contact the store.
+     */
+    public ResourceKind inventory() {
+        return new SemaphoreInventory(queues);
     }
 
     /**

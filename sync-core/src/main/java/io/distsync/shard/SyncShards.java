@@ -5,7 +5,9 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.admin.NamedTopics;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;
@@ -140,8 +142,11 @@ public final class SyncShards implements AutoCloseable {
             throw new ServiceClosedException(
                     "the shards are closed; '" + Text.quote(name) + "' was not joined or observed");
         }
-        return Topic.of(TopicName.of(runtime.prefix(), name), StoredGroupEntry.class)
-                .withIdleExpiry(IDLE_EXPIRY);
+        return topicNamed(TopicName.of(runtime.prefix(), name));
+    }
+
+    private static Topic<StoredGroupEntry> topicNamed(String topicName) {
+        return Topic.of(topicName, StoredGroupEntry.class).withIdleExpiry(IDLE_EXPIRY);
     }
 
     /** Returns the status of each open group and view, sorted by name. Performs no I/O. */
@@ -150,6 +155,15 @@ public final class SyncShards implements AutoCloseable {
                 .map(ShardView::status)
                 .sorted(Comparator.comparing(ShardStatus::group))
                 .toList();
+    }
+
+    /**
+     * Returns the kind {@code shards} for a {@link io.distsync.admin.SyncAdmin}. It lists the groups of the whole cluster that have
+     * this prefix, with the owner of each shard. Performs no I/O.
+     */
+    public ResourceKind inventory() {
+        return new ShardInventory(
+                new NamedTopics<>(runtime.service(), runtime.prefix(), StoredGroupEntry.class, SyncShards::topicNamed));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.distsync.testkit;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
 import io.distsync.admin.AuditConformance;
+import io.distsync.admin.CoordinationInventoryConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.cache.CacheConformance;
@@ -141,6 +142,15 @@ public abstract class SyncTestKit {
     /** The suite of shards, with the tag {@code shards}. */
     @Nested
     public class Shards extends ShardConformance {
+        @Override
+        protected ServiceFixture createStore() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of the inventory of locks, elections and their like, with the tag {@code coordination-inventory}. */
+    @Nested
+    public class CoordinationInventory extends CoordinationInventoryConformance {
         @Override
         protected ServiceFixture createStore() {
             return serviceFixture();

@@ -106,6 +106,10 @@ public final class LeaseKeeper implements AutoCloseable {
         updateTimer();
     }
 
+    long epochMillis() {
+        return time.epochMillis();
+    }
+
     long now() {
         return time.nanos();
     }

@@ -8,7 +8,7 @@ import io.distsync.backend.Lease;
 import io.distsync.lease.LossReason;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.util.UUID;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -47,17 +47,22 @@ public final class LeasedEntry<V> {
 
         /** Creates an entry with a fixed key and a new lease id. Does not access the store. */
         public LeasedEntry<V> entry(String key, Duration ttl, Consumer<LossReason> onLost) {
-            return new LeasedEntry<>(this, key, false, ttl, onLost);
+            return new LeasedEntry<>(this, key, false, keeper.epochMillis(), ttl, onLost);
+        }
+
+        /** Creates an entry whose {@linkplain LeaseIds lease id} contains the given time instead of the present one. */
+        public LeasedEntry<V> entry(String key, Instant since, Duration ttl, Consumer<LossReason> onLost) {
+            return new LeasedEntry<>(this, key, false, since.toEpochMilli(), ttl, onLost);
         }
 
         /** Creates an entry whose key the store assigns; see {@link CommitBuilder#putSequential}. */
         public LeasedEntry<V> sequentialEntry(String prefix, Duration ttl, Consumer<LossReason> onLost) {
-            return new LeasedEntry<>(this, prefix, true, ttl, onLost);
+            return new LeasedEntry<>(this, prefix, true, keeper.epochMillis(), ttl, onLost);
         }
     }
 
     private final Context<V> context;
-    private final String leaseId = UUID.randomUUID().toString();
+    private final String leaseId;
     private final Duration ttl;
     private final Consumer<LossReason> onLost;
 
@@ -73,8 +78,14 @@ public final class LeasedEntry<V> {
     private @Nullable Write<V> appliedPut;
 
     private LeasedEntry(
-            Context<V> context, String key, boolean keyIsPrefix, Duration ttl, Consumer<LossReason> onLost) {
+            Context<V> context,
+            String key,
+            boolean keyIsPrefix,
+            long sinceMillis,
+            Duration ttl,
+            Consumer<LossReason> onLost) {
         this.context = context;
+        this.leaseId = LeaseIds.create(sinceMillis);
         this.key = key;
         this.keyIsPrefix = keyIsPrefix;
         this.ttl = ttl;

@@ -23,6 +23,7 @@ final class Hold {
     private final LocalQueue queue;
     private final QueueEntry entry;
     private final Instant since;
+    private final long sinceNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
     private int openHandles = 1;
@@ -35,6 +36,7 @@ final class Hold {
         this.queue = queue;
         this.entry = entry;
         this.since = queue.runtime().time().instant();
+        this.sinceNanos = queue.now();
     }
 
     static Hold start(LocalQueue queue, QueueEntry entry, @Nullable Duration maximumHold) {
@@ -63,6 +65,10 @@ final class Hold {
 
     Instant since() {
         return since;
+    }
+
+    Duration age() {
+        return Duration.ofNanos(queue.now() - sinceNanos);
     }
 
     CompletableFuture<Void> ended() {

@@ -2,8 +2,10 @@ package io.distsync.internal.queue;
 
 import io.distsync.SyncMap;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.admin.NamedTopics;
 import io.distsync.internal.concurrent.HelpingWaiter;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -11,6 +13,7 @@ import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
+import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +40,7 @@ public final class LeaseQueues implements AutoCloseable {
     private final String kind;
     private final @Nullable Duration idleExpiry;
     private final RequestObserver observer;
+    private final LongHolds longHolds;
     private final ConcurrentHashMap<String, OpenQueue> queues = new ConcurrentHashMap<>();
     private final Set<LockRequest> requests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -59,6 +63,7 @@ public final class LeaseQueues implements AutoCloseable {
         this.kind = kind;
         this.idleExpiry = idleExpiry;
         this.observer = new RequestObserver(runtime.time(), metrics);
+        this.longHolds = new LongHolds(runtime, requests);
     }
 
     /**
@@ -67,8 +72,41 @@ public final class LeaseQueues implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty
      */
     public SyncMap<Contender> openMap(String name) {
-        Topic<Contender> topic = Topic.of(TopicName.of(runtime.prefix(), name), Contender.class);
-        return runtime.service().map(idleExpiry == null ? topic : topic.withIdleExpiry(idleExpiry));
+        return runtime.service().map(topic(TopicName.of(runtime.prefix(), name)));
+    }
+
+    private Topic<Contender> topic(String topicName) {
+        Topic<Contender> topic = Topic.of(topicName, Contender.class);
+        return idleExpiry == null ? topic : topic.withIdleExpiry(idleExpiry);
+    }
+
+    /** Returns the queues of the whole cluster, for the inventory. */
+    public NamedTopics<Contender> namedTopics() {
+        return new NamedTopics<>(runtime.service(), runtime.prefix(), Contender.class, this::topic);
+    }
+
+    /** Returns the minimum holds in the store of these queues. */
+    public MinimumHoldMarkers minimumHolds() {
+        return new MinimumHoldMarkers(runtime.service(), runtime.time());
+    }
+
+    /**
+     * Deletes the queue entry that an operator's action names, and notifies its holder.
+     *
+     * @throws IllegalArgumentException if the target is not the key of a queue entry
+     */
+    public void release(NamedTopics<Contender> topics, Action action) {
+        if (!action.target().startsWith(QueueEntry.KEY_PREFIX)) {
+            throw new IllegalArgumentException(
+                    "target must be the key of a holder, but is '" + Text.quote(action.target()) + "'");
+        }
+        topics.delete(action, Limits.checkKey(action.target()));
+        notifyHolders(topics.topicName(action.id()));
+    }
+
+    /** Tells the holders on all nodes that their queue was changed from outside. Blocks, and ignores a failure. */
+    public void notifyHolders(String topicName) {
+        QueueNotices.post(runtime.service(), topicName);
     }
 
     /**
@@ -96,7 +134,9 @@ public final class LeaseQueues implements AutoCloseable {
         var unused = request.finished().thenRun(() -> {
             releaseQueue(name);
             requests.remove(request);
+            longHolds.onFinished();
         });
+        var unusedToo = request.result().thenAccept(hold -> hold.ifPresent(granted -> longHolds.scheduleInspection()));
         // Either this check sees the flag, or close() sees the request.
         if (closed.get()) {
             request.cancel();
@@ -184,8 +224,11 @@ public final class LeaseQueues implements AutoCloseable {
         }
         List<LockRequest> unfinished = List.copyOf(requests);
         boolean unused = CloseAwaiter.await(CloseAwaiter.all(unfinished.stream().map(LockRequest::close)));
-        var unusedToo =
-                CloseAwaiter.all(unfinished.stream().map(LockRequest::finished)).thenRun(runtime::close);
+        var unusedToo = CloseAwaiter.all(unfinished.stream().map(LockRequest::finished))
+                .thenRun(() -> {
+                    longHolds.close();
+                    runtime.close();
+                });
     }
 
     private LocalQueue retainQueue(String name) {

@@ -63,6 +63,7 @@ public final class LockRequest {
     private @Nullable QueueEntry entry;
     private @Nullable Waiter waiter;
     private volatile @Nullable Hold hold;
+    private boolean grantRecorded;
 
     /** The number of entries that still need store access. A lost entry overlaps with its replacement. */
     private int openEntries;
@@ -124,6 +125,32 @@ public final class LockRequest {
             inUse.complete(current != null && !current.ended().isDone());
         });
         return inUse.thenCompose(held -> held ? CompletableFuture.<Void>completedFuture(null) : finished);
+    }
+
+    /** Records the time of the grant if the request had to wait for it. */
+    void onLongHold() {
+        post(() -> {
+            if (hold != null && GrantRecord.hasWaited(this, hold)) {
+                recordGrant();
+            }
+        });
+    }
+
+    /** Checks whether the store still has the entry, because the queue was changed from outside. */
+    void onNotice() {
+        post(() -> {
+            if (state == State.WAITING || state == State.GRANTED) {
+                var unused = entry().leased().renewNow(null).thenRun(() -> post(this::recordGrant));
+            }
+        });
+    }
+
+    private void recordGrant() {
+        Hold current = hold;
+        if (current != null && current.isValid() && !grantRecorded) {
+            grantRecorded = true;
+            GrantRecord.write(this, current);
+        }
     }
 
     void post(Runnable task) {

@@ -9,11 +9,14 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo;
+import io.distsync.internal.admin.NamedTopics;
+import io.distsync.internal.admin.TopicContents;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 
 /**
  * The entries that keep locks busy for a minimum time, even after a release or a crash. Each lock has a topic with at
@@ -31,7 +34,8 @@ public final class MinimumHoldMarkers {
     /** The clocks of two nodes may differ by this much without shortening a minimum hold. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(30);
 
-    private static final String KEY = "at-least-for";
+    /** The key of the marker. */
+    public static final String KEY = "at-least-for";
 
     /** The same idle expiry as for lock topics, because the number of lock names is unbounded. */
     private static final Duration IDLE_EXPIRY = Duration.ofMinutes(1);
@@ -53,12 +57,12 @@ public final class MinimumHoldMarkers {
     public boolean begin(String lock, Duration period) {
         try (SyncMap<String> map = service.map(topic(lock))) {
             if (period.isZero()) {
-                return map.get(KEY).map(this::hasEnded).orElse(true);
+                return map.get(KEY).map(Versioned::value).map(this::hasEnded).orElse(true);
             }
             Version expected = Version.ABSENT;
             while (write(map, expected, period) instanceof CommitOutcome.Conflict<String> conflict) {
                 Versioned<String> current = conflict.failed().get(0).current();
-                if (current != null && !hasEnded(current)) {
+                if (current != null && !hasEnded(current.value())) {
                     return false;
                 }
                 expected = current == null ? Version.ABSENT : current.version();
@@ -80,7 +84,21 @@ public final class MinimumHoldMarkers {
 
     /** Returns the topic of the marker of a lock. */
     public static Topic<String> topic(String lock) {
-        return Topic.of(OWNER.topicName(lock), String.class).withIdleExpiry(IDLE_EXPIRY);
+        return topicNamed(OWNER.topicName(lock));
+    }
+
+    private static Topic<String> topicNamed(String topicName) {
+        return Topic.of(topicName, String.class).withIdleExpiry(IDLE_EXPIRY);
+    }
+
+    /** Returns the topics of all markers, for the inventory. */
+    public NamedTopics<String> namedTopics() {
+        return new NamedTopics<>(service, OWNER.prefix(), String.class, MinimumHoldMarkers::topicNamed);
+    }
+
+    /** Returns the marker in a topic, unless its minimum hold has ended. */
+    public Optional<TopicContents.Item<String>> active(TopicContents<String> topic) {
+        return topic.get(KEY).filter(marker -> marker.value() == null || !hasEnded(marker.value()));
     }
 
     private CommitOutcome<String> write(SyncMap<String> map, Version expected, Duration period) {
@@ -91,8 +109,8 @@ public final class MinimumHoldMarkers {
         return time.instant().plus(period).toString();
     }
 
-    private boolean hasEnded(Versioned<String> marker) {
-        return isOverdue(marker.value(), time.instant())
+    private boolean hasEnded(String end) {
+        return isOverdue(end, time.instant())
                 && service.status().backend().details().containsKey(BackendInfo.CLOCK_PAUSES);
     }
 

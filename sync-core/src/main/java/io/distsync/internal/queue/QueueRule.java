@@ -4,6 +4,7 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -106,6 +107,33 @@ public final class QueueRule {
     public static Step forPermitsOnPartialPage(Position self, MapPage<Contender> page, int capacity) {
         Step step = forPermits(self, page, capacity);
         return step instanceof Step.Acquire ? new Step.Read(self.key()) : step;
+    }
+
+    /** Returns how many entries at the start of a lock's queue may acquire. The queue is in ascending order. */
+    static int lockHolders(List<MapEntry<Contender>> queue) {
+        // All entries before a holder are holders too, so the nearest one stands for all of them.
+        return admitted(queue, (self, earlier) -> {
+            List<MapEntry<Contender>> nearest = earlier.subList(Math.max(0, earlier.size() - 1), earlier.size());
+            return forLock(self, self.key(), new MapPage<>(self.version(), nearest, false), entry -> false);
+        });
+    }
+
+    /** Returns how many entries at the start of a semaphore's queue may acquire. The queue is in ascending order. */
+    static int permitHolders(List<MapEntry<Contender>> queue, int capacity) {
+        return admitted(
+                queue, (self, earlier) -> forPermits(self, new MapPage<>(self.version(), earlier, false), capacity));
+    }
+
+    private static int admitted(
+            List<MapEntry<Contender>> queue, BiFunction<Position, List<MapEntry<Contender>>, Step> rule) {
+        for (int i = 0; i < queue.size(); i++) {
+            MapEntry<Contender> entry = queue.get(i);
+            Position self = new Position(entry.key(), entry.versioned().version(), entry.value(), true, false);
+            if (!(rule.apply(self, queue.subList(0, i)) instanceof Step.Acquire)) {
+                return i;
+            }
+        }
+        return queue.size();
     }
 
     /** Decides when the waiter's timer fires. The read is fallback polling for a missed notification. */

@@ -88,6 +88,11 @@ public final class TopicName {
         return topic.substring(0, begin) + name + rest;
     }
 
+    /** Returns the form that a part of a name has in a topic name with a digest. */
+    public static String escape(String text) {
+        return readable(text, Integer.MAX_VALUE);
+    }
+
     private static boolean hasDigest(String topic) {
         int digest = topic.length() - DIGEST_LENGTH;
         return digest >= MARK.length()

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.boot.internal.ProcessName;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.CandidateOptions;
@@ -86,5 +87,31 @@ class RecipeConfiguration {
                         .withLease(properties.registry().lease()))
                 .time(time)
                 .build();
+    }
+
+    // An application may define several beans of a recipe. The inventory then covers the default prefix.
+
+    @Bean
+    ResourceKind syncLockInventory(ActiveService active, ObjectProvider<SyncLocks> locks) {
+        return locks.getIfUnique(() -> SyncLocks.using(active.service())).inventory();
+    }
+
+    @Bean
+    ResourceKind syncSemaphoreInventory(ActiveService active, ObjectProvider<SyncSemaphores> semaphores) {
+        return semaphores
+                .getIfUnique(() -> SyncSemaphores.using(active.service()))
+                .inventory();
+    }
+
+    @Bean
+    ResourceKind syncElectionInventory(ActiveService active, ObjectProvider<SyncElections> elections) {
+        return elections
+                .getIfUnique(() -> SyncElections.using(active.service()))
+                .inventory();
+    }
+
+    @Bean
+    ResourceKind syncInstanceInventory(ActiveService active, ObjectProvider<SyncRegistry> registry) {
+        return registry.getIfUnique(() -> SyncRegistry.using(active.service())).inventory();
     }
 }

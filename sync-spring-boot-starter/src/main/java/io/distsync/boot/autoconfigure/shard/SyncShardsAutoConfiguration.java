@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.shard;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncOwnRegistration;
 import io.distsync.boot.SyncShardGroups;
@@ -84,6 +85,11 @@ public final class SyncShardsAutoConfiguration {
     @RegisterReflectionForBinding(ShardSection.GroupDescriptor.class)
     ShardSection syncShardSection(ObjectProvider<SyncShards> shards) {
         return new ShardSection(shards);
+    }
+
+    @Bean
+    ResourceKind syncShardInventory(ActiveService active, ObjectProvider<SyncShards> shards) {
+        return shards.getIfUnique(() -> SyncShards.using(active.service())).inventory();
     }
 
     /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */

@@ -1,0 +1,135 @@
+package io.distsync.internal.admin;
+
+import io.distsync.CommitBuilder;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourcePage;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.admin.StaleActionException;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Page;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.Selection;
+import io.distsync.internal.text.TopicName;
+import io.distsync.lease.FencingToken;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The topics of a recipe that has one topic for each name. The id of a resource is its topic name without the prefix. Reads
+ * bypass the service. Commits go through the recipe's own {@link Topic}, so they keep its options.
+ *
+ * @param <V> the type of the entries
+ */
+public final class NamedTopics<V> {
+
+    private final SyncService service;
+    private final StoreAccess store;
+    private final String prefix;
+    private final Function<String, Topic<V>> topics;
+    private final PayloadFormat<V> format;
+
+    /** @param topics returns the recipe's topic for a topic name */
+    public NamedTopics(SyncService service, String prefix, Class<V> type, Function<String, Topic<V>> topics) {
+        this.service = service;
+        this.store = new StoreAccess(service);
+        this.prefix = prefix;
+        this.topics = topics;
+        this.format = service.codec().format(type);
+    }
+
+    public StoreAccess store() {
+        return store;
+    }
+
+    public String prefix() {
+        return prefix;
+    }
+
+    /** Returns one page of the topics that describe a resource. */
+    public ResourcePage list(ResourceQuery query, Function<TopicContents<V>, Optional<Resource>> describe) {
+        return NameSearch.page(
+                store,
+                query,
+                new NameSearch.Source(
+                        prefix,
+                        ids -> read(ids).stream()
+                                .flatMap(contents -> describe.apply(contents).stream())
+                                .toList()));
+    }
+
+    /**
+     * Reads all entries of a topic. It also accepts a name that needs escaping in place of its id.
+     *
+     * @throws IllegalArgumentException if the id is empty
+     */
+    public TopicContents<V> read(String id) {
+        return read(List.of(id)).get(0);
+    }
+
+    /** Reads all entries of several topics. A topic of more than one page is not read atomically. */
+    public List<TopicContents<V>> read(List<String> ids) {
+        List<String> names = ids.stream().map(this::topicName).toList();
+        List<Page> firstPages = store.forEach(
+                names,
+                (admin, topic) -> admin.peek(topic, Selection.first("", Limits.MAX_PAGE), StoreAccess.PAGE_BYTES));
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> readRest(names.get(i), firstPages.get(i)))
+                .toList();
+    }
+
+    private TopicContents<V> readRest(String topic, Page first) {
+        List<Entry> entries = new ArrayList<>(first.entries());
+        Page page = first;
+        while (page.more()) {
+            String after =
+                    entries.isEmpty() ? null : entries.get(entries.size() - 1).key();
+            page = store.peek(topic, new Selection.Range("", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+            entries.addAll(page.entries());
+        }
+        return TopicContents.decode(topic.substring(prefix.length()), first.head(), entries, format);
+    }
+
+    /**
+     * Deletes an entry if it still has the token that the action expects.
+     *
+     * @throws IllegalArgumentException if the action expects no token
+     * @throws StaleActionException if the entry is gone or has another token
+     */
+    public void delete(Action action, String key) {
+        FencingToken expected = FencingToken.parse(action.expected());
+        Version version = store.peek(topicName(action.id()), Selection.keys(key)).entries().stream()
+                .map(Entry::version)
+                .filter(stored -> FencingToken.of(stored).equals(expected))
+                .findAny()
+                .orElseThrow(() -> new StaleActionException(action, "the holder of this token is gone"));
+        commit(action, commit -> commit.expect(key, version).delete(key));
+    }
+
+    /**
+     * Commits to the topic of the action.
+     *
+     * @throws StaleActionException if a check fails
+     */
+    public void commit(Action action, Consumer<CommitBuilder<V>> commit) {
+        try (SyncMap<V> map = service.map(topics.apply(topicName(action.id())))) {
+            if (!map.commit(commit).isCommitted()) {
+                throw new StaleActionException(action, "the target has just changed");
+            }
+        }
+    }
+
+    /** Returns the topic name for an id, or for a name that needs escaping. */
+    public String topicName(String id) {
+        return Limits.isTopic(prefix + TopicName.require(id)) ? prefix + id : TopicName.of(prefix, id);
+    }
+}
