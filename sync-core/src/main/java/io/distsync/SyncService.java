@@ -302,6 +302,11 @@ public final class SyncService implements AutoCloseable {
         return context.backend();
     }
 
+    /** Returns the definition with which this service uses a topic, if it has opened that topic. */
+    public Optional<Topic<?>> findTopic(String name) {
+        return Optional.ofNullable(runtimes.get(name)).map(TopicRuntime::topic);
+    }
+
     /** Returns whether this service uses the backend, directly or through a {@linkplain SyncBackend#unwrap wrapper}. */
     public boolean uses(SyncBackend backend) {
         return context.backend().unwrap().equals(backend.unwrap());

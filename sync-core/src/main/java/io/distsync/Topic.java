@@ -158,8 +158,7 @@ public final class Topic<T> {
     }
 
     /** Creates the initial value, or returns {@code null} if the topic declares none. */
-    @Nullable
-    T initial() {
+    public @Nullable T initial() {
         if (initial == null) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.distsync.backend;
 
+import io.distsync.version.Version;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,16 @@ public interface StoreAdmin {
      * behind the last entry of such a page are unread.
      */
     CompletionStage<Page> peek(String topic, Selection selection, int maxBytes);
+
+    /**
+     * Returns a position from which {@link SyncBackend#history} returns at least the given number of the latest changes, or the
+     * whole log if it is shorter. The default is the start of the log. A store with long logs returns a position near the head.
+     *
+     * @param changes from 1 to {@link io.distsync.version.Limits#MAX_PAGE}
+     */
+    default CompletionStage<Version> positionBefore(String topic, int changes) {
+        return describe(topic).thenApply(details -> details.map(TopicDetails::oldest).orElse(Version.ABSENT));
+    }
 
     /**
      * Lists the fences of a topic, under the same rules for order, cursor and limit as {@link #listTopics}.

@@ -38,6 +38,8 @@ final class JobCommands {
     /** Leaves room for the check of the definition. */
     private static final int DELETES_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
 
+    static final Consumer<Version> ANY_VERSION = version -> {};
+
     private final Context context;
     private final JobDriver driver;
 
@@ -52,11 +54,17 @@ final class JobCommands {
 
     /** Changes the definition, and returns its new entry when the local view shows the change. */
     Versioned<StoredJobEntry> update(String name, UnaryOperator<Definition> change) {
+        return update(name, ANY_VERSION, change);
+    }
+
+    /** @param guard receives the version of the definition that the change would replace, and throws to prevent the change */
+    Versioned<StoredJobEntry> update(String name, Consumer<Version> guard, UnaryOperator<Definition> change) {
         String key = Slot.DEFINITION + name;
         await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
         Optional<Versioned<StoredJobEntry>> current = context.map().get(key);
         while (true) {
             Versioned<StoredJobEntry> entry = current.orElseThrow(() -> new UnknownJobException(name));
+            guard.accept(entry.version());
             Definition changed =
                     change.apply(Objects.requireNonNull(entry.value().definition()));
             CommitOutcome<StoredJobEntry> outcome = context.map()
@@ -72,9 +80,9 @@ final class JobCommands {
     }
 
     /** Requests a manual run, and returns its due time. */
-    Instant trigger(String name) {
+    Instant trigger(String name, Consumer<Version> guard) {
         long now = storeTime();
-        StoredJobEntry entry = update(name, stored -> stored.withRequest(now)).value();
+        StoredJobEntry entry = update(name, guard, stored -> stored.withRequest(now)).value();
         return Instant.ofEpochMilli(Objects.requireNonNull(entry.definition()).requested());
     }
 
@@ -123,13 +131,13 @@ final class JobCommands {
      * A job with shards can have more entries than a commit. The first commit therefore pauses the job and ends its past, so that no
      * node starts a slot whose memory is gone, even if this call fails half way.
      */
-    void delete(String name) {
+    void delete(String name, Consumer<Version> guard) {
         if (hasAttempt(name)) {
             throw running(name);
         }
         long now = storeTime();
         AtomicReference<Definition> before = new AtomicReference<>();
-        Versioned<StoredJobEntry> paused = update(name, stored -> {
+        Versioned<StoredJobEntry> paused = update(name, guard, stored -> {
             before.set(stored);
             return new Definition(stored.schedule(), now, now, true, 0);
         });

@@ -1,6 +1,8 @@
 package io.distsync.job;
 
 import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,4 +27,22 @@ public record JobRecord(
         Instant ended,
         JobOutcome outcome,
         boolean finished,
-        String detail) {}
+        String detail) {
+
+    /** Matches the class name at the start of {@link Throwable#toString()}. */
+    private static final Pattern EXCEPTION_TYPE = Pattern.compile("(?:[a-z_]\\w*\\.)+[A-Z][\\w$]*(?=: |\\z)");
+
+    private static final String MASK = "******";
+
+    /** Returns the detail without the text that the application has written, because that text can contain data. */
+    public String maskedDetail() {
+        return switch (outcome) {
+            case MISSED, LOST, TIMED_OUT -> detail;
+            case SUCCEEDED, SKIPPED -> detail.isEmpty() ? "" : MASK;
+            case FAILED, INTERRUPTED -> {
+                Matcher type = EXCEPTION_TYPE.matcher(detail);
+                yield type.lookingAt() ? type.group() : detail.isEmpty() ? "" : MASK;
+            }
+        };
+    }
+}

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the status of a job from its stored entries. It performs no I/O. */
 final class JobReport {
 
-    private static final long ORPHANED_AFTER_MILLIS = Duration.ofMinutes(5).toMillis();
+    static final long ORPHANED_AFTER_MILLIS = Duration.ofMinutes(5).toMillis();
 
     private final StoredJob stored;
     private final @Nullable LocalJob local;
@@ -45,6 +45,11 @@ final class JobReport {
         return names.stream()
                 .map(name -> new JobReport(view.job(name), local.get(name), clock).status())
                 .toList();
+    }
+
+    /** Returns the status that the stored entries show to a node without the job. The job must have a definition. */
+    static JobStatus of(StoredJob stored, JobClock clock) {
+        return new JobReport(stored, null, clock).status();
     }
 
     private JobStatus status() {

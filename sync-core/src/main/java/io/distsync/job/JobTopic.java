@@ -17,6 +17,10 @@ final class JobTopic implements AutoCloseable {
         this.topic = Topic.of(name, StoredJobEntry.class);
     }
 
+    String name() {
+        return topic.name();
+    }
+
     synchronized SyncMap<StoredJobEntry> map() {
         if (map == null) {
             map = service.map(topic);

@@ -3,6 +3,7 @@ package io.distsync.job;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.admin.ResourceKind;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.message.Text;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An attempt can be repeated after it has done its work. Only effects that commit together with the {@linkplain
  * io.distsync.transaction.SyncTransaction#finish finish} happen exactly once.
  *
- * <p>The methods that access the store block for at most a few timeouts of the service, and fail as its calls do.
+ * <p>The methods that access the store block for at most a few timeouts of the service, and fail as its calls do. The builder
+ * accounts for the length of this class, which only delegates.
  */
 public final class SyncJobs implements AutoCloseable {
 
@@ -61,7 +63,7 @@ public final class SyncJobs implements AutoCloseable {
 
     private SyncJobs(Builder builder) {
         RecipeRuntime runtime = builder.runtime.build();
-        JobTopic topic = new JobTopic(runtime.service(), OWNER.topicName(builder.namespace));
+        JobTopic topic = new JobTopic(runtime.service(), builder.topic);
         Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
         JobClock clock = new JobClock(builder.clock, runtime.time(), builder.maxClockSkew);
         Timers timers = new Timers(mailbox, runtime.scheduler());
@@ -143,7 +145,7 @@ public final class SyncJobs implements AutoCloseable {
      * @throws UnknownJobException if no node has stored the job
      */
     public Instant trigger(String name) {
-        return commands.trigger(check(name));
+        return commands.trigger(check(name), JobCommands.ANY_VERSION);
     }
 
     /**
@@ -172,7 +174,7 @@ public final class SyncJobs implements AutoCloseable {
      * @throws io.distsync.error.RejectedException if an attempt is running
      */
     public void delete(String name) {
-        commands.delete(check(name));
+        commands.delete(check(name), JobCommands.ANY_VERSION);
     }
 
     /**
@@ -196,6 +198,20 @@ public final class SyncJobs implements AutoCloseable {
     public List<JobStatus> fetchStatus() {
         requireOpen();
         return commands.fetchStatus();
+    }
+
+    /** Returns the kind {@code jobs}, which lists and commands the stored jobs of all namespaces. */
+    public ResourceKind inventory() {
+        return new JobInventory(this, OWNER.prefix());
+    }
+
+    Context context() {
+        return context;
+    }
+
+    JobCommands commands() {
+        requireOpen();
+        return commands;
     }
 
     /**
@@ -277,7 +293,7 @@ public final class SyncJobs implements AutoCloseable {
         private static final int MAX_CONCURRENCY = 10_000;
 
         private final RecipeRuntime.Builder runtime;
-        private String namespace = "default";
+        private String topic = OWNER.topicName("default");
         private String node = UUID.randomUUID().toString();
         private InstantSource clock = InstantSource.system();
         private Duration maxClockSkew = Duration.ofMinutes(1);
@@ -293,8 +309,11 @@ public final class SyncJobs implements AutoCloseable {
 
         /** Sets the namespace, which separates the jobs of applications that share a store. The default is {@code default}. */
         public Builder namespace(String value) {
-            var unused = OWNER.topicName(value);
-            namespace = value;
+            return topic(OWNER.topicName(value));
+        }
+
+        Builder topic(String value) {
+            topic = value;
             return this;
         }
 

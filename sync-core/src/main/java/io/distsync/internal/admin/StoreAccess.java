@@ -49,7 +49,7 @@ public final class StoreAccess {
     public static final int PAGE_BYTES = 1 << 20;
 
     /** The time after which a search for names returns a short page. */
-    private static final Duration SEARCH_TIME = Duration.ofMillis(400);
+    static final Duration SEARCH_TIME = Duration.ofMillis(400);
 
     /** The number of requests that a page of the inventory has in flight. */
     private static final int CONCURRENCY = 8;

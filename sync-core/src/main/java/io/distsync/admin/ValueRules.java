@@ -1,0 +1,148 @@
+package io.distsync.admin;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.distsync.Topic;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.codec.Codec;
+import io.distsync.codec.JacksonCodec;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.codec.JsonSyntax;
+import io.distsync.internal.message.Text;
+import io.distsync.version.Limits;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the values of one topic, as far as this node can. It performs no I/O. No message contains a value, because messages
+ * reach the audit trail and operators who may not see values.
+ */
+final class ValueRules {
+
+    private static final Pattern INTEGER = Pattern.compile("-?\\d{1,16}");
+    private static final int MAX_NAMED_PROPERTIES = 10;
+
+    private final boolean isJson;
+    private final @Nullable Topic<?> topic;
+    private final @Nullable PayloadFormat<Object> format;
+
+    /** @param topic the definition of the topic, or {@code null} if this node does not know its type */
+    ValueRules(Codec codec, @Nullable Topic<?> topic) {
+        this.isJson = codec instanceof JacksonCodec;
+        this.topic = topic;
+        this.format = topic == null ? null : codec.format(topic.type());
+    }
+
+    /** Returns the name of the type, if this node knows it. */
+    @Nullable
+    String type() {
+        return topic == null ? null : topic.type().getTypeName();
+    }
+
+    /** Returns whether this node can tell at least a malformed value from a well-formed one. */
+    boolean canCheck() {
+        return format != null || isJson;
+    }
+
+    /** Returns why this node cannot decode a stored value. */
+    Optional<String> problemOf(byte[] stored) {
+        try {
+            if (topic != null && format != null) {
+                var unused = format.decode(stored, topic::initial);
+            }
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of(reasonOf(e));
+        }
+    }
+
+    /**
+     * Returns the bytes that replace a stored value.
+     *
+     * @throws IllegalArgumentException if the text is not a value of the topic
+     */
+    byte[] replacement(String text, byte[] stored) {
+        if (!canCheck()) {
+            throw new IllegalArgumentException(
+                    "this node knows neither the type of the topic nor the syntax of its codec; use a node that has opened the topic");
+        }
+        if (!UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("the value contains an unpaired surrogate");
+        }
+        byte[] bytes = (isJson ? text.strip() : text).getBytes(UTF_8);
+        if (isJson) {
+            JsonSyntax.check(bytes);
+        }
+        byte[] checked = format == null ? bytes : typed(format, bytes, stored);
+        if (mayBeCounter(stored) && !isCount(checked)) {
+            throw new IllegalArgumentException("the entry may be a counter, so the value must be a whole number from -"
+                    + Limits.MAX_INTEGER + " to " + Limits.MAX_INTEGER);
+        }
+        return checked;
+    }
+
+    /** Tolerates the differences from the type that the stored value has too, because another release has written them. */
+    private byte[] typed(PayloadFormat<Object> target, byte[] bytes, byte[] stored) {
+        ExactFormat<Object> exact = ExactFormat.of(target);
+        ExactFormat.Inspection<Object> given;
+        try {
+            given = exact.inspect(bytes);
+            if (given.unknown().isEmpty() && given.missing().isEmpty()) {
+                return target.encode(given.value());
+            }
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException("the value is no " + type() + ": " + reasonOf(e).replace("the stored", "the"));
+        }
+        refuse("has properties that " + type() + " does not declare", given, exact, stored, ExactFormat.Inspection::unknown);
+        refuse("lacks properties of " + type(), given, exact, stored, ExactFormat.Inspection::missing);
+        return bytes;
+    }
+
+    private static void refuse(
+            String fault,
+            ExactFormat.Inspection<Object> given,
+            ExactFormat<Object> exact,
+            byte[] stored,
+            Function<ExactFormat.Inspection<Object>, List<String>> differences) {
+        Set<String> paths = withoutIndexes(differences.apply(given));
+        try {
+            paths.removeAll(withoutIndexes(differences.apply(exact.inspect(stored))));
+        } catch (UndecodableStateException e) {
+            // The replacement of an undecodable value must match the type exactly.
+        }
+        if (!paths.isEmpty()) {
+            throw new IllegalArgumentException("the value " + fault + ": "
+                    + paths.stream().limit(MAX_NAMED_PROPERTIES).map(Text::quote).toList());
+        }
+    }
+
+    private static Set<String> withoutIndexes(List<String> paths) {
+        return paths.stream()
+                .map(path -> path.replaceAll("\\[\\d+]", "[]"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean mayBeCounter(byte[] stored) {
+        return isCount(stored) && (topic == null || topic.type().equals(Long.class));
+    }
+
+    private static boolean isCount(byte[] bytes) {
+        String text = new String(bytes, US_ASCII);
+        return INTEGER.matcher(text).matches() && Math.abs(Long.parseLong(text)) <= Limits.MAX_INTEGER;
+    }
+
+    /** Only the messages of the JSON codec are known to omit the content. */
+    private String reasonOf(RuntimeException failure) {
+        return isJson && failure instanceof UndecodableStateException
+                ? String.valueOf(failure.getMessage())
+                : failure.getClass().getName();
+    }
+}

@@ -1,0 +1,266 @@
+package io.distsync.job;
+
+import io.distsync.SyncService;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourcePage;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.admin.StaleActionException;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Selection;
+import io.distsync.internal.admin.EntrySearch;
+import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.text.TopicName;
+import io.distsync.job.JobDriver.Context;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kind {@code jobs}, for all namespaces. The id of a job is {@code NAME@NAMESPACE}.
+ *
+ * <p>An action is bound to the version of the job's definition. Each action changes that entry, so none can be repeated by
+ * mistake. A run does not change it, so even a job that runs every second can be paused.
+ */
+final class JobInventory implements ResourceKind {
+
+    private static final int MAX_RUNS = 100;
+
+    private final SyncJobs own;
+    private final Context context;
+    private final SyncService service;
+    private final StoreAccess store;
+    private final String prefix;
+
+    /** @param prefix the prefix of the topics of all namespaces */
+    JobInventory(SyncJobs own, String prefix) {
+        this.own = own;
+        this.context = own.context();
+        this.service = context.runtime().service();
+        this.store = new StoreAccess(service);
+        this.prefix = prefix;
+    }
+
+    /** A stored job. {@code local} is its status on this node, if this node has scheduled it. */
+    private record Found(String topic, StoredJob stored, JobStatus status, @Nullable JobStatus local) {}
+
+    @Override
+    public String name() {
+        return "jobs";
+    }
+
+    @Override
+    public ResourcePage list(ResourceQuery query) {
+        EntrySearch.Hits page = new EntrySearch(store, Slot.DEFINITION, query.filter(), query.limit())
+                .inTopics(prefix, Set.of(context.topic().name()), query.cursor());
+        Map<String, List<Entry>> byTopic = new LinkedHashMap<>();
+        page.hits().forEach(hit -> byTopic.computeIfAbsent(hit.topic(), topic -> new ArrayList<>()).add(hit.entry()));
+        List<Resource> resources = new ArrayList<>();
+        byTopic.forEach((topic, definitions) ->
+                read(topic, definitions).forEach(job -> resources.add(describe(job, query).build())));
+        return new ResourcePage(resources, page.next());
+    }
+
+    @Override
+    public Optional<Resource> find(String id, ResourceQuery query) {
+        String topic = topicOf(id);
+        List<Entry> definition = store.peek(topic, Selection.keys(keyOf(id))).entries();
+        return read(topic, definition).stream().findAny().map(job -> {
+            List<JobRecord> history = new JobReader(store, service.codec()).history(topic, nameOf(id));
+            List<Map<String, Object>> runs = Stream.concat(
+                            job.status().running().stream().map(JobInventory::attempt),
+                            history.stream().map(record -> run(record, query)))
+                    .limit(MAX_RUNS)
+                    .toList();
+            return describe(job, query)
+                    .detail("runs", runs)
+                    .detail("runCount", job.status().running().size() + history.size())
+                    .build();
+        });
+    }
+
+    private List<Found> read(String topic, List<Entry> definitions) {
+        if (definitions.isEmpty()) {
+            return List.of();
+        }
+        JobClock clock = storeClock();
+        Map<String, JobStatus> local = new HashMap<>();
+        if (topic.equals(context.topic().name())) {
+            own.status().stream().filter(JobStatus::local).forEach(status -> local.put(status.name(), status));
+        }
+        return new JobReader(store, service.codec()).read(topic, definitions).stream()
+                .map(stored -> new Found(topic, stored, JobReport.of(stored, clock), local.get(stored.name())))
+                .toList();
+    }
+
+    private JobClock storeClock() {
+        Instant now = store.await(service.backend().readClock())
+                .orElseGet(() -> Instant.ofEpochMilli(context.clock().stamp()));
+        return new JobClock(InstantSource.fixed(now), context.runtime().time(), Duration.ZERO);
+    }
+
+    private Resource.Builder describe(Found job, ResourceQuery query) {
+        JobStatus status = job.status();
+        JobRecord last = status.last();
+        boolean paused = status.state() == JobStatus.State.PAUSED;
+        boolean orphaned = status.state() == JobStatus.State.ORPHANED && job.local() == null;
+        JobStatus.State state =
+                status.state() == JobStatus.State.ORPHANED && !orphaned ? JobStatus.State.WAITING : status.state();
+        Resource.Builder resource = Resource.builder(
+                        status.name() + "@" + job.topic().substring(prefix.length()), status.name())
+                .detail("namespace", TopicName.given(job.topic()).substring(prefix.length()))
+                .detail("schedule", status.schedule())
+                .detail("state", state.name())
+                .detail("paused", paused)
+                .detail("local", job.local() != null)
+                .detail("shards", status.shards())
+                .detail("runningCount", status.running().size())
+                .detail("nextDue", status.nextDue() == null ? null : status.nextDue().toString())
+                .detail("overdueMillis", status.overdue().toMillis())
+                .detail("failures", status.failures())
+                .detail("lastOutcome", last == null ? null : last.outcome().name())
+                .detail("lastDetail", last == null || last.detail().isEmpty() ? null : detailOf(last, query));
+        if (orphaned) {
+            resource.problem("The job is orphaned: no node has started it for " + overdue(status) + ".");
+        } else if (status.overdue().toMillis() > JobReport.ORPHANED_AFTER_MILLIS) {
+            resource.problem("The job is overdue by " + overdue(status) + ".");
+        }
+        if (status.failures() > 0 && !paused) {
+            resource.problem("The job is failing: " + status.failures() + " of its attempts have failed since its last success.");
+        }
+        if (job.local() != null && job.local().problem() != null) {
+            resource.problem("This node cannot run the job: " + job.local().problem());
+        }
+        offers(job, paused).forEach(resource::offer);
+        return resource;
+    }
+
+    private static String overdue(JobStatus status) {
+        return Text.of(status.overdue().truncatedTo(ChronoUnit.MINUTES));
+    }
+
+    private static List<Resource.Offer> offers(Found job, boolean paused) {
+        String version = job.stored().definitionVersion().toString();
+        List<Resource.Offer> offers = new ArrayList<>();
+        offers.add(new Resource.Offer(
+                "run",
+                "",
+                version,
+                "One additional run starts on any node, after the current run and even during a pause."
+                        + (job.status().shards() > 0 ? " It runs for each shard." : "")));
+        offers.add(
+                paused
+                        ? new Resource.Offer("resume", "", version, "The job makes up as many missed due times as its catch-up allows.")
+                        : new Resource.Offer("pause", "", version, "No scheduled run starts until the job is resumed. A running attempt continues."));
+        if (job.status().running().isEmpty()) {
+            offers.add(new Resource.Offer(
+                    "delete",
+                    "",
+                    version,
+                    "The history, the pause and the missed due times are deleted. A node that has the job starts it again as a new one."));
+        }
+        return offers;
+    }
+
+    private static Map<String, Object> attempt(JobStatus.Running attempt) {
+        Map<String, Object> run = run(attempt.shard(), attempt.due(), attempt.attempt(), attempt.node(), attempt.started());
+        run.put("outcome", JobStatus.State.RUNNING.name());
+        run.put("elapsedMillis", attempt.elapsed().toMillis());
+        run.put("token", attempt.token().toString());
+        return run;
+    }
+
+    private static Map<String, Object> run(JobRecord record, ResourceQuery query) {
+        Map<String, Object> run = run(record.shard(), record.due(), record.attempt(), record.node(), record.started());
+        run.put("finished", record.ended().toString());
+        run.put("outcome", record.outcome().name());
+        run.put("manual", record.manual());
+        run.put("lastAttempt", record.finished());
+        run.put("detail", detailOf(record, query));
+        return run;
+    }
+
+    private static Map<String, Object> run(@Nullable Integer shard, Instant due, int attempt, String node, Instant started) {
+        Map<String, Object> run = new LinkedHashMap<>();
+        if (shard != null) {
+            run.put("shard", shard);
+        }
+        run.put("due", due.toString());
+        run.put("attempt", attempt);
+        run.put("node", node);
+        run.put("started", started.toString());
+        return run;
+    }
+
+    private static String detailOf(JobRecord record, ResourceQuery query) {
+        return query.showValues() ? record.detail() : record.maskedDetail();
+    }
+
+    @Override
+    public void perform(Action action) {
+        String job = nameOf(action.id());
+        Consumer<Version> guard = version -> {
+            if (!version.toString().equals(action.expected())) {
+                throw new StaleActionException(action, "another command or a new schedule has changed the job");
+            }
+        };
+        Consumer<JobCommands> command = switch (action.name()) {
+            case "run" -> commands -> commands.trigger(job, guard);
+            case "pause" -> commands -> commands.update(job, guard, stored -> stored.withPaused(true));
+            case "resume" -> commands -> commands.update(job, guard, stored -> stored.withPaused(false));
+            case "delete" -> commands -> commands.delete(job, guard);
+            default -> throw action.unknown();
+        };
+        try {
+            inNamespace(topicOf(action.id()), command);
+        } catch (UnknownJobException e) {
+            throw new StaleActionException(action, "the store has no such job");
+        }
+    }
+
+    private void inNamespace(String topic, Consumer<JobCommands> command) {
+        if (topic.equals(context.topic().name())) {
+            command.accept(own.commands());
+            return;
+        }
+        try (SyncJobs other = SyncJobs.builder(service).topic(topic).stopped().build()) {
+            command.accept(other.commands());
+        }
+    }
+
+    private String topicOf(String id) {
+        return Limits.checkTopic(prefix + id.substring(separatorIn(id) + 1));
+    }
+
+    private static String keyOf(String id) {
+        return Limits.checkKey(Slot.DEFINITION + nameOf(id));
+    }
+
+    private static String nameOf(String id) {
+        return id.substring(0, separatorIn(id));
+    }
+
+    /** The stored form of a namespace contains no {@code @}. */
+    private static int separatorIn(String id) {
+        int separator = id.lastIndexOf('@');
+        if (separator < 0) {
+            throw new IllegalArgumentException("the id of a job must be NAME@NAMESPACE, but is '" + Text.quote(id) + "'");
+        }
+        return separator;
+    }
+}
