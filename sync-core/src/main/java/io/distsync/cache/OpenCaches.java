@@ -11,12 +11,15 @@ import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +84,18 @@ final class OpenCaches implements CacheStore.Listener {
         DefaultSyncCache<?, V> cache = new DefaultSyncCache<>(name, storedName, format, options, context);
         byStoredName.put(storedName, cache);
         return cache;
+    }
+
+    /** Clears a cache, which need not be open, and returns the outcome of each stripe. Nothing repeats a failed clear. */
+    List<CompletableFuture<Void>> clear(String name, Duration settlingTime) {
+        String storedName = TopicName.of("", name);
+        List<Integer> stripes = IntStream.range(0, context.store().stripes()).boxed().toList();
+        List<CompletionStage<CacheStore.Reply>> replies = context.store().clearStripes(storedName, stripes, settlingTime);
+        return stripes.stream()
+                .map(stripe -> replies.get(stripe)
+                        .thenAccept(reply -> onClear(storedName, stripe, reply.position()))
+                        .toCompletableFuture())
+                .toList();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.SyncService;
+import io.distsync.admin.ResourceKind;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.internal.message.Text;
@@ -103,7 +104,7 @@ public final class SyncCaches implements AutoCloseable {
     }
 
     private Definition open(String name, Object values, PayloadFormat<?> format, CacheOptions options) {
-        start().awaitFirstAttempt(runtime.service().timeout());
+        var unused = connected();
         synchronized (this) {
             OpenCaches caches = start();
             Definition existing = definitions.get(name);
@@ -115,6 +116,13 @@ public final class SyncCaches implements AutoCloseable {
             observers.forEach(observer -> observer.accept(opened.cache()));
             return opened;
         }
+    }
+
+    /** Starts the feed if necessary, and waits for its first connection attempt. */
+    OpenCaches connected() {
+        OpenCaches caches = start();
+        caches.awaitFirstAttempt(runtime.service().timeout());
+        return caches;
     }
 
     private synchronized OpenCaches start() {
@@ -148,6 +156,15 @@ public final class SyncCaches implements AutoCloseable {
     public CacheMode mode() {
         OpenCaches caches = started;
         return caches == null ? CacheMode.NORMAL : caches.mode();
+    }
+
+    /**
+     * Returns the kind {@code caches}, which lists and clears the caches that this node or a listed node has opened.
+     *
+     * @param declared returns the options of further caches that the application has not opened yet, by name
+     */
+    public ResourceKind inventory(Supplier<Map<String, CacheOptions>> declared) {
+        return new CacheInventory(this, runtime.service(), givenStore != null, Objects.requireNonNull(declared, "declared"));
     }
 
     /** Closes all caches and their store. Waits at most five seconds for pending invalidations, and logs their loss. */

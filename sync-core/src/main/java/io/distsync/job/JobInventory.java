@@ -13,7 +13,7 @@ import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TopicName;
-import io.distsync.job.JobDriver.Context;
+import io.distsync.job.SlotWriter.Context;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.backend.support.TopicStores;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,12 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
         return CompletableFuture.completedFuture(backend.inExisting(
                 topic, Page.NOTHING, store -> store.inspect(selection, maxBytes, backend.now(store))));
+    }
+
+    @Override
+    public CompletionStage<Version> positionBefore(String topic, int changes) {
+        return CompletableFuture.completedFuture(
+                backend.inExisting(topic, Version.ABSENT, store -> store.positionBefore(changes)));
     }
 
     @Override

@@ -178,6 +178,12 @@ final class ChangeLog {
         return new History.Changes(page, head);
     }
 
+    /** Returns the end of the last commit that does not pass the revision, or the base. */
+    Version positionUpTo(long revision) {
+        int next = indexAfter(revision);
+        return next == 0 ? base() : last(outcomes(next - 1)).version();
+    }
+
     private boolean contains(Version position) {
         int index = find(position.revision());
         return index != NOT_FOUND

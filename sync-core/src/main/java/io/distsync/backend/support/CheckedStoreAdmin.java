@@ -11,6 +11,7 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,13 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
             throw new IllegalArgumentException("maxBytes must be positive, but is " + maxBytes);
         }
         return backend.callIfOpen(() -> admin.peek(topic, selection, maxBytes));
+    }
+
+    @Override
+    public CompletionStage<Version> positionBefore(String topic, int changes) {
+        Limits.checkTopic(topic);
+        checkLimit(changes);
+        return backend.callIfOpen(() -> admin.positionBefore(topic, changes));
     }
 
     @Override

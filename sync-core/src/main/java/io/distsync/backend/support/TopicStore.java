@@ -439,6 +439,11 @@ public final class TopicStore {
                 : KeyRange.select(table.all(), (Selection.Range) selection);
     }
 
+    /** Implements {@link StoreAdmin#positionBefore}. */
+    public Version positionBefore(int changes) {
+        return isUnused() ? Version.ABSENT : log.positionUpTo(revision - changes);
+    }
+
     /** Implements {@link StoreAdmin#listFences}. */
     public FenceListing listFences(@Nullable String cursor, int limit) {
         NavigableMap<String, Version> page = new TreeMap<>();

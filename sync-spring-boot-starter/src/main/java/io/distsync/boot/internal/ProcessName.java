@@ -18,11 +18,7 @@ public final class ProcessName {
      * containers often have the same process id.
      */
     public static String of(Environment environment) {
-        String host = Stream.of("HOSTNAME", "COMPUTERNAME")
-                .map(variable -> environment.getProperty(variable, "").strip())
-                .filter(name -> !name.isEmpty())
-                .findFirst()
-                .orElseGet(() -> Host.NAME);
+        String host = host(environment);
         return application(environment)
                 + (host.isEmpty() ? "" : "@" + host)
                 + ":" + ProcessHandle.current().pid();
@@ -33,7 +29,17 @@ public final class ProcessName {
         return name.startsWith(application(environment) + "@") || name.startsWith(application(environment) + ":");
     }
 
-    private static String application(Environment environment) {
+    /** Returns the name of the host, or an empty string if it is unknown. */
+    public static String host(Environment environment) {
+        return Stream.of("HOSTNAME", "COMPUTERNAME")
+                .map(variable -> environment.getProperty(variable, "").strip())
+                .filter(name -> !name.isEmpty())
+                .findFirst()
+                .orElseGet(() -> Host.NAME);
+    }
+
+    /** Returns the name of the application. */
+    public static String application(Environment environment) {
         return environment.getProperty("spring.application.name", "application");
     }
 

@@ -12,14 +12,16 @@ import java.util.TreeMap;
 /** Describes this node from memory, so that operators get an answer while the store is unreachable. */
 record NodeOverview(SyncService service, Iterable<StatusSection> sections, String node) {
 
+    static String release() {
+        return Objects.requireNonNullElse(SyncService.class.getPackage().getImplementationVersion(), "unknown");
+    }
+
     Map<String, Object> describe() {
         BackendInfo store = service.backend().info();
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("mode", store.name());
         overview.put("node", node);
-        overview.put(
-                "release",
-                Objects.requireNonNullElse(SyncService.class.getPackage().getImplementationVersion(), "unknown"));
+        overview.put("release", release());
         overview.put("details", new TreeMap<>(store.details()));
         Instant unreachableSince = store.unreachableSince();
         if (unreachableSince != null) {

@@ -2,10 +2,15 @@ package io.distsync.boot.autoconfigure.admin;
 
 import io.distsync.admin.ResourceKind;
 import io.distsync.admin.SyncAdmin;
+import io.distsync.admin.TopicInventory;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.internal.node.NodeInventory;
+import io.distsync.internal.node.StoredNode;
+import io.distsync.time.TimeSource;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -20,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -33,6 +39,16 @@ public final class SyncAdminAutoConfiguration {
     @ConditionalOnMissingBean
     SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
         return SyncAdmin.create(active.service(), kinds.orderedStream().toList(), ProcessName.of(environment));
+    }
+
+    @Bean
+    ResourceKind syncNodeInventory(ActiveService active) {
+        return new NodeInventory(active.service());
+    }
+
+    @Bean
+    ResourceKind syncTopicInventory(ActiveService active, ApplicationContext context) {
+        return TopicInventory.of(active.service(), new DeclaredTypes(context));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -62,6 +78,18 @@ public final class SyncAdminAutoConfiguration {
                         new NodeOverview(active.service(), sections, ProcessName.of(environment)),
                         properties,
                         environment.containsProperty(ACCESS) ? access : Access.READ_ONLY);
+            }
+
+            @Bean
+            NodeLifecycle syncNodeLifecycle(
+                    ActiveService active,
+                    Environment environment,
+                    TimeSource time,
+                    ObjectProvider<StatusSection> sections,
+                    ObjectProvider<ResourceKind> kinds) {
+                return new NodeLifecycle(active.service(), environment, time, () -> Stream.concat(sections.stream(), kinds.stream())
+                        .filter(StoredNode.Contributor.class::isInstance)
+                        .map(StoredNode.Contributor.class::cast));
             }
 
             @Bean

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.StoreResetListener;
@@ -8,11 +9,13 @@ import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.time.TimeSource;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -38,6 +41,15 @@ class NearCacheConfiguration {
         SyncCaches.Builder builder = SyncCaches.builder(active.service()).time(time);
         separate.flatMap(store -> store.open(properties, time)).ifPresent(builder::store);
         return builder.build();
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(SyncCaches.class)
+    ResourceKind syncCacheInventory(SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {
+        return caches.inventory(() -> managers.stream()
+                .flatMap(manager -> manager.getCacheNames().stream())
+                .distinct()
+                .collect(Collectors.toMap(name -> name, properties::options)));
     }
 
     @Bean

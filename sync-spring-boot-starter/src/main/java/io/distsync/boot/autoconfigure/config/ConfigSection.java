@@ -1,11 +1,14 @@
 package io.distsync.boot.autoconfigure.config;
 
+import ch.qos.logback.classic.Level;
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.node.StoredNode;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Reports the configuration to the health indicator and the endpoints. Rejected, stale or lost values mean
  * {@code DEGRADED}.
  */
-final class ConfigSection implements StatusSection, StoreResetListener {
+final class ConfigSection implements StatusSection, StoreResetListener, StoredNode.Contributor {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigSection.class);
     private static final int MAX_IGNORED_KEYS = 20;
@@ -70,6 +73,15 @@ final class ConfigSection implements StatusSection, StoreResetListener {
                 && status.feed() == FeedState.CURRENT
                 && lostVersions(status).isEmpty();
         return new Report(isCurrent ? Level.UP : Level.DEGRADED, details(status, Integer.MAX_VALUE));
+    }
+
+    @Override
+    public StoredNode addTo(StoredNode node) {
+        ConfigStatus status = live.status();
+        Map<String, Long> used = versions(status.active());
+        Map<String, Long> rejected = status.problems().isEmpty() ? new HashMap<>() : versions(status.latest());
+        rejected.entrySet().removeAll(used.entrySet());
+        return node.withConfig(new StoredNode.ConfigUse(application, used, rejected, status.feed() == FeedState.CURRENT));
     }
 
     @Override

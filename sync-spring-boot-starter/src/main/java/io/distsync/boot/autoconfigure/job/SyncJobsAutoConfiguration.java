@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.admin.ResourceKind;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -59,6 +60,11 @@ public final class SyncJobsAutoConfiguration {
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
+    }
+
+    @Bean
+    ResourceKind syncJobInventory(SyncJobs syncJobs) {
+        return syncJobs.inventory();
     }
 
     @Bean

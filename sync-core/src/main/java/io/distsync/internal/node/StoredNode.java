@@ -1,0 +1,57 @@
+package io.distsync.internal.node;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The description that a node publishes of itself. All names are part of the stored format.
+ *
+ * @param sinceMillis the start of the node, by its own clock
+ * @param config its live configuration, or {@code null} if it has none
+ * @param caches its open caches, by name
+ */
+public record StoredNode(
+        String name,
+        String host,
+        String application,
+        String release,
+        String mode,
+        long sinceMillis,
+        @Nullable ConfigUse config,
+        Map<String, CacheUse> caches) {
+
+    /** A part of a node that adds to its description. It answers from memory. */
+    @FunctionalInterface
+    public interface Contributor {
+
+        /** Returns the description with the current facts of this part. */
+        StoredNode addTo(StoredNode node);
+    }
+
+    /**
+     * The state of a node's live configuration. It omits the reasons of a rejection, because they may quote values.
+     *
+     * @param application the name under which the documents are stored
+     * @param versions the version in use, for each profile
+     * @param rejected the newer versions that the node does not use, for each profile
+     * @param current whether the node receives changes
+     */
+    public record ConfigUse(String application, Map<String, Long> versions, Map<String, Long> rejected, boolean current) {}
+
+    /**
+     * The state of a cache on a node.
+     *
+     * @param separateStore whether the cache uses another store than the topics do
+     */
+    public record CacheUse(String mode, long settlingMillis, boolean separateStore) {}
+
+    /** Returns a copy with the given configuration. */
+    public StoredNode withConfig(ConfigUse value) {
+        return new StoredNode(name, host, application, release, mode, sinceMillis, value, caches);
+    }
+
+    /** Returns a copy with the given caches. */
+    public StoredNode withCaches(Map<String, CacheUse> value) {
+        return new StoredNode(name, host, application, release, mode, sinceMillis, config, value);
+    }
+}
