@@ -2,8 +2,10 @@ package io.distsync.event;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.ResourceKind;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Subscription;
+import io.distsync.election.SyncElections;
 import io.distsync.error.RejectedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.error.UndecodableStateException;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +92,18 @@ public final class EventStore<E> implements AutoCloseable {
     /** Returns a builder for the event store with the given name. */
     public static <E> Builder<E> builder(SyncService service, String name, EventTypes<E> types) {
         return new Builder<>(service, name, types);
+    }
+
+    /**
+     * Returns the kind {@code projections}, which lists and commands the projections and event handlers of all event stores.
+     *
+     * @param elections the elections with which the projections start
+     * @param local the event stores of this node. Only they know the progress of a read model in memory
+     */
+    public static ResourceKind inventory(SyncService service, SyncElections elections, Iterable<? extends EventStore<?>> local) {
+        return new ProjectionInventory(service, elections.inventory(), () -> StreamSupport.stream(local.spliterator(), false)
+                .filter(store -> store.log.service() == service)
+                .flatMap(store -> store.projections.all().stream()));
     }
 
     /** Returns the name with which the event store was opened, without the topic prefix. */

@@ -250,6 +250,10 @@ public final class Projection implements EventConsumer {
         return definition.events().work();
     }
 
+    ProjectionDefinition<?> definition() {
+        return definition;
+    }
+
     String key() {
         return definition.key();
     }

@@ -32,9 +32,13 @@ final class ProjectionRegistry {
     }
 
     static SyncMap<ProjectionRecord> records(SyncService service, String store) {
-        return service.map(Topic.of(OWNER.topicName(store), ProjectionRecord.class)
+        return service.map(topic(OWNER.topicName(store)));
+    }
+
+    static Topic<ProjectionRecord> topic(String name) {
+        return Topic.of(name, ProjectionRecord.class)
                 .withInitial(() -> ProjectionRecord.INITIAL)
-                .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
+                .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS));
     }
 
     synchronized Projection define(ProjectionDefinition<?> definition) {

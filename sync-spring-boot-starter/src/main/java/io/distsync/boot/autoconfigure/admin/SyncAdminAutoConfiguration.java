@@ -7,6 +7,8 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
 import io.distsync.internal.node.NodeInventory;
 import io.distsync.internal.node.StoredNode;
 import io.distsync.time.TimeSource;
@@ -24,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -49,6 +52,13 @@ public final class SyncAdminAutoConfiguration {
     @Bean
     ResourceKind syncTopicInventory(ActiveService active, ApplicationContext context) {
         return TopicInventory.of(active.service(), new DeclaredTypes(context));
+    }
+
+    /** It is declared here, because the auto-configuration for events applies only on a node with an event store. */
+    @Bean
+    @ConditionalOnSingleCandidate(SyncElections.class)
+    ResourceKind syncProjectionInventory(ActiveService active, SyncElections elections, ObjectProvider<EventStore<?>> stores) {
+        return EventStore.inventory(active.service(), elections, () -> stores.stream().iterator());
     }
 
     @Configuration(proxyBeanMethods = false)

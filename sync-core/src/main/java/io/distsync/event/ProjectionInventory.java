@@ -1,0 +1,246 @@
+package io.distsync.event;
+
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourcePage;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.admin.StaleActionException;
+import io.distsync.backend.Entry;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.Selection;
+import io.distsync.internal.admin.EntrySearch;
+import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.text.TopicName;
+import io.distsync.version.Limits;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kind {@code projections}, for the projections and event handlers of all event stores. An id is {@code KEY@STORE}, with the
+ * key of the {@link ProjectionRecord}. The owner of a shared read model reports its progress every 100 ms.
+ */
+final class ProjectionInventory implements ResourceKind {
+
+    private static final String PREFIX = ProjectionRegistry.OWNER.prefix();
+
+    private final SyncService service;
+    private final StoreAccess store;
+    private final ResourceKind elections;
+    private final Supplier<Stream<Projection>> local;
+
+    /** @param local the projections that this node defines, including those behind event handlers */
+    ProjectionInventory(SyncService service, ResourceKind elections, Supplier<Stream<Projection>> local) {
+        this.service = service;
+        this.store = new StoreAccess(service);
+        this.elections = elections;
+        this.local = local;
+    }
+
+    /**
+     * A projection or an event handler.
+     *
+     * @param topic the topic of its record
+     * @param own its definition on this node, if there is one
+     */
+    private record Subject(String topic, String key, @Nullable Projection own) {
+
+        String storeName() {
+            return own != null ? own.definition().events().name() : TopicName.given(topic).substring(PREFIX.length());
+        }
+
+        /** Returns whether the topic reveals the whole name of the event store, which a very long name prevents. */
+        boolean isNamed() {
+            return ProjectionRegistry.OWNER.topicName(storeName()).equals(topic);
+        }
+
+        boolean isHandler() {
+            return ProjectionDefinition.isHandlerKey(key);
+        }
+
+        /** A read model in memory reports its progress only to its own node. */
+        ProjectionRecord withReport(ProjectionRecord stored) {
+            return own == null || own.definition().model().isShared() ? stored : stored.with(own.knownRecord().report());
+        }
+
+        int version(ProjectionRecord stored) {
+            return own == null ? stored.serving() : own.definition().version();
+        }
+    }
+
+    @Override
+    public String name() {
+        return "projections";
+    }
+
+    @Override
+    public ResourcePage list(ResourceQuery query) {
+        Set<String> known = local.get().map(ProjectionInventory::topicOf).collect(Collectors.toSet());
+        EntrySearch.Hits page = new EntrySearch(store, "", query.filter(), query.limit()).inTopics(PREFIX, known, query.cursor());
+        PayloadFormat<ProjectionRecord> format = format();
+        return new ResourcePage(
+                page.hits().stream()
+                        .map(hit -> describe(subject(hit.topic(), hit.entry().key()), hit.entry().payload().value(format)))
+                        .toList(),
+                page.next());
+    }
+
+    @Override
+    public Optional<Resource> find(String id, ResourceQuery query) {
+        Subject subject = subject(id);
+        return entryOf(subject).map(entry -> describe(subject, entry.payload().value(format())));
+    }
+
+    private PayloadFormat<ProjectionRecord> format() {
+        return service.codec().format(ProjectionRecord.class);
+    }
+
+    private Optional<Entry> entryOf(Subject subject) {
+        return store.peek(subject.topic(), Selection.keys(subject.key())).entries().stream().findAny();
+    }
+
+    private Subject subject(String id) {
+        int separator = id.lastIndexOf('@');
+        if (separator < 0) {
+            throw new IllegalArgumentException("the id of a projection must be NAME@STORE, but is '" + Text.quote(id) + "'");
+        }
+        return subject(Limits.checkTopic(PREFIX + id.substring(separator + 1)), Limits.checkKey(id.substring(0, separator)));
+    }
+
+    private Subject subject(String topic, String key) {
+        return new Subject(
+                topic,
+                key,
+                local.get().filter(each -> each.key().equals(key) && topicOf(each).equals(topic)).findAny().orElse(null));
+    }
+
+    private static String topicOf(Projection projection) {
+        return ProjectionRegistry.OWNER.topicName(projection.definition().events().name());
+    }
+
+    private Resource describe(Subject subject, ProjectionRecord stored) {
+        ProjectionRecord record = subject.withReport(stored);
+        Progress active = record.report().active();
+        boolean hasOwners = !stored.lacksCheckpoint() && subject.isNamed();
+        String owner = subject.isNamed() ? ownerOf(subject) : null;
+        boolean abandoned = hasOwners && owner == null && !record.commands().stopped();
+        Resource.Builder resource = Resource.builder(
+                        subject.key() + "@" + subject.topic().substring(PREFIX.length()),
+                        ProjectionDefinition.nameOf(subject.key()))
+                .detail("type", subject.isHandler() ? "handler" : "projection")
+                .detail("store", subject.storeName())
+                .detail("state", stateOf(record, abandoned, owner != null || subject.own() != null))
+                .detail("owner", owner)
+                .detail("version", record.serving());
+        if (!record.lacksCheckpoint()) {
+            resource.detail("generation", active.generation())
+                    .detail("checkpoint", active.position().toString())
+                    .detail("parked", active.parked().size())
+                    .detail("skipped", active.skipped());
+            addLag(subject, active, resource::detail);
+        }
+        resource.detail("rebuild", record.rebuild() == null ? null : rebuild(subject, record.rebuild()));
+        problems(subject, record, abandoned).forEach(resource::problem);
+        boolean trimmed = isTrimmed(subject);
+        for (ProjectionCommand command : ProjectionCommand.values()) {
+            command.offer(record, subject.isHandler(), trimmed).ifPresent(resource::offer);
+        }
+        return resource.build();
+    }
+
+    /** The state is unknown if the read model is in the memory of other nodes. */
+    private static String stateOf(ProjectionRecord record, boolean abandoned, boolean observable) {
+        ProjectionStatus.State state = abandoned ? ProjectionStatus.State.WAITING : record.state();
+        return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable ? "UNKNOWN" : state.name();
+    }
+
+    private static List<String> problems(Subject subject, ProjectionRecord record, boolean abandoned) {
+        List<String> problems = new ArrayList<>();
+        String problem = record.problemFor(subject.version(record));
+        if (problem == null && subject.own() != null && record.excludes(subject.own().definition().model().identity())) {
+            problem = subject.own().status().problem();
+        }
+        if (problem != null) {
+            problems.add("It cannot continue: " + problem + ".");
+        }
+        if (abandoned) {
+            problems.add("No node runs it, and its checkpoint prevents the trimming of later events.");
+        }
+        List<ProjectionStatus.FailedEvent> parked = record.report().active().parked();
+        if (!parked.isEmpty()) {
+            problems.add("It has parked events. The first is " + Progress.name(parked.get(0)) + ".");
+        }
+        return problems;
+    }
+
+    private Map<String, Object> rebuild(Subject subject, Progress progress) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("generation", progress.generation());
+        addLag(subject, progress, details::put);
+        return details;
+    }
+
+    /** A checkpoint that is gone has no distance to the end. */
+    private void addLag(Subject subject, Progress progress, BiConsumer<String, Object> details) {
+        if (subject.isNamed() && !progress.gone()) {
+            Lag lag = Lag.behind(progress.position(), store, EventLog.OWNER.topicName(subject.storeName()));
+            details.accept("lagEvents", lag.events());
+            details.accept("lagIsLowerBound", !lag.exact());
+        }
+    }
+
+    private @Nullable String ownerOf(Subject subject) {
+        for (String election : ProjectionDefinition.elections(subject.storeName(), subject.key())) {
+            Object leader = elections.find(election, ResourceQuery.defaults().withLimit(1))
+                    .map(found -> found.details().get("leader"))
+                    .orElse(null);
+            if (leader instanceof Map<?, ?> details) {
+                return String.valueOf(details.get("owner"));
+            }
+        }
+        return null;
+    }
+
+    /** If this check misses a trim, the owner fails the rebuild and replaces nothing. */
+    private boolean isTrimmed(Subject subject) {
+        return !subject.isHandler()
+                && !store.peek(EventLog.OWNER.topicName(subject.storeName()), Selection.keys(Keys.TRIMMED)).entries().isEmpty();
+    }
+
+    @Override
+    public void perform(Action action) {
+        ProjectionCommand command = Stream.of(ProjectionCommand.values())
+                .filter(each -> each.verb().equals(action.name()))
+                .findAny()
+                .orElseThrow(action::unknown);
+        Subject subject = subject(action.id());
+        if (entryOf(subject).isEmpty()) {
+            throw new StaleActionException(action, "the store has no such projection or handler");
+        }
+        boolean trimmed = isTrimmed(subject);
+        try (SyncMap<ProjectionRecord> records = service.map(ProjectionRegistry.topic(subject.topic()))) {
+            records.update(subject.key(), stored -> {
+                ProjectionRecord seen = subject.withReport(stored);
+                if (!ProjectionCommand.tokenOf(stored).equals(action.expected())) {
+                    throw new StaleActionException(action, "another command has changed it");
+                }
+                if (command.offer(seen, subject.isHandler(), trimmed).filter(offer -> offer.target().equals(action.target())).isEmpty()) {
+                    throw new StaleActionException(action, "its present state does not offer this action");
+                }
+                return command.apply(stored, seen, subject.version(stored));
+            });
+        }
+    }
+}
