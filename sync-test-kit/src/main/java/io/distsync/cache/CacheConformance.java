@@ -84,6 +84,15 @@ public abstract class CacheConformance {
     }
 
     @Nested
+    @Tag("cache-inventory")
+    class Inventory extends CacheInventoryCases {
+        @Override
+        CacheNodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     class Entries extends EntryCases {
         @Override
         CacheNodes nodes() {

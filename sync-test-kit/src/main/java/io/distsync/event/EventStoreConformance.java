@@ -77,6 +77,15 @@ public abstract class EventStoreConformance {
     }
 
     @Nested
+    @Tag("projection-inventory")
+    class Inventory extends ProjectionInventoryConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
     class Rebuilds extends RebuildConformance {
         @Override
         protected ServiceFixture createFixture() throws Exception {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.ServiceClosedException;
+import io.distsync.job.JobRecord;
+import io.distsync.job.JobRun;
+import io.distsync.job.JobSchedule;
+import io.distsync.job.JobTask;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -19,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The conformance suite of {@link SyncJobs}. A subclass supplies the store. */
 @Tag("jobs")
-public abstract class JobConformance extends JobCommandConformance {
+public abstract class JobConformance extends JobInventoryConformance {
 
     private static final ShardOptions SHARD_OPTIONS = ShardOptions.defaults()
             .withLease(Duration.ofDays(300))

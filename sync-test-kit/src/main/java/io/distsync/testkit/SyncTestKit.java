@@ -4,6 +4,7 @@ import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
 import io.distsync.admin.AuditConformance;
 import io.distsync.admin.CoordinationInventoryConformance;
+import io.distsync.admin.TopicInventoryConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.cache.CacheConformance;
@@ -61,6 +62,15 @@ public abstract class SyncTestKit {
     /** The suite of the service, with the tag {@code service}. */
     @Nested
     public class Service extends SyncServiceConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of the inventory of topics and nodes, with the tag {@code topic-inventory}. */
+    @Nested
+    public class TopicInventory extends TopicInventoryConformance {
         @Override
         protected ServiceFixture createFixture() {
             return serviceFixture();

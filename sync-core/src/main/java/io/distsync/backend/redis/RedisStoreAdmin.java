@@ -9,6 +9,7 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.version.Version;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +52,15 @@ final class RedisStoreAdmin implements StoreAdmin {
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
         byte[][] arguments = ScriptArguments.peek(topic, selection, maxBytes);
         return router.runIdempotent(Kind.PEEK, topic, arguments, reply -> Replies.read(topic, reply));
+    }
+
+    @Override
+    public CompletionStage<Version> positionBefore(String topic, int changes) {
+        byte[][] arguments = {ScriptArguments.ascii(topic), ScriptArguments.ascii(changes)};
+        return router.runIdempotent(Kind.SEEK, topic, arguments, reply -> {
+            Replies.requireKind("P", topic, reply);
+            return Replies.version(reply, 1);
+        });
     }
 
     @Override

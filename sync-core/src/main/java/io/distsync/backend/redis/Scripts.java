@@ -40,6 +40,7 @@ final class Scripts {
         SCAN,
         DESCRIBE,
         PEEK,
+        SEEK,
         FENCES,
         LOAD,
         RAISE;

@@ -427,10 +427,19 @@ public final class TopicStore {
                     return new Page(head(), entries, true);
                 }
                 entries.add(entry.toEntry());
-                bytes += entry.payload().bytes().length;
+                bytes += sizeOf(entry.payload());
             }
         }
         return new Page(head(), entries, false);
+    }
+
+    /** Local mode can hold an object that has no encoded form. */
+    private static int sizeOf(Payload payload) {
+        try {
+            return payload.bytes().length;
+        } catch (IllegalArgumentException notEncodable) {
+            return 0;
+        }
     }
 
     private Collection<StoredEntry> candidates(Selection selection) {

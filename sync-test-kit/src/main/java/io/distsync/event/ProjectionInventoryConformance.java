@@ -1,0 +1,106 @@
+package io.distsync.event;
+
+import static io.distsync.admin.KindUnderTest.verbs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.admin.Action;
+import io.distsync.admin.KindUnderTest;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.error.RejectedException;
+import io.distsync.event.EventHandlerOptions;
+import io.distsync.event.EventStore;
+import io.distsync.event.FailurePolicy;
+import io.distsync.event.ProjectionStatus;
+import io.micrometer.observation.transport.Kind;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The rules for the kind {@code projections}. */
+abstract class ProjectionInventoryConformance extends ProjectionTestBase {
+
+    private static KindUnderTest inventory(Node node) {
+        return KindUnderTest.of(node.service(), EventStore.inventory(node.service(), node.elections, List.of(node.store)));
+    }
+
+    private String id(String key) {
+        return key + "@" + nodes.unique("accounts");
+    }
+
+    private static Resource when(KindUnderTest kind, String id, String detail, Object value) {
+        return eventually()
+                .until(() -> kind.kind().find(id, ResourceQuery.defaults()), found -> found.isPresent() && value.equals(found.get().details().get(detail)))
+                .orElseThrow();
+    }
+
+    @Test
+    @DisplayName("O40: a node without the projection shows its owner, and its lag in events")
+    void lagAndOwner() {
+        KindUnderTest projections = inventory(new Node());
+        Node node = new Node();
+        Running running = start(node, Kind.MAP, FailurePolicy.STOP);
+        node.book("a", 1, 2, POISON, 4);
+        node.book("b", 5);
+        Accounts.fill(node.store, "c", 200);
+
+        Resource failed = when(projections, id("sum"), "state", "FAILED");
+
+        assertThat(failed.details()).containsEntry("lagEvents", 203L).containsEntry("owner", node.name()).containsEntry("type", "projection");
+        assertThat(failed.problems()).singleElement().asString().contains("event 3 of stream 'a'");
+        assertThat(projections.all(ResourceQuery.defaults().withFilter("sum"))).contains(failed);
+
+        projections.assertStale(projections.perform(id("sum"), "skip"));
+        assertThat(when(projections, id("sum"), "lagEvents", 0L).problems()).isEmpty();
+        running.projection().close();
+        assertThat(when(projections, id("sum"), "state", "WAITING").problems()).singleElement().asString().contains("No node runs it");
+    }
+
+    @Test
+    @DisplayName("O41: a repeated command is stale, but the progress of a projection makes no command stale")
+    void commands() {
+        KindUnderTest projections = inventory(new Node());
+        Node node = new Node();
+        Running running = start(node, Kind.MAP, FailurePolicy.PARK);
+        when(projections, id("sum"), "state", "RUNNING");
+        Action stop = projections.offered(id("sum"), "stop");
+        node.book("a", 1, POISON);
+        when(projections, id("sum"), "parked", 1);
+
+        projections.kind().perform(stop);
+        running.when(ProjectionStatus.State.STOPPED);
+        projections.perform(id("sum"), "rebuild");
+        projections.perform(id("sum"), "cancel-rebuild");
+        projections.perform(id("sum"), "resume");
+        projections.assertStale(stop);
+        repaired = true;
+        projections.perform(id("sum"), "retry-parked");
+        eventually().until(() -> running.sum() == POISON + 1);
+
+        projections.assertStale(projections.perform(id("sum"), "rebuild"));
+        when(projections, id("sum"), "generation", 3L);
+        eventually().ignoreException(RejectedException.class).until(() -> node.store.trim(node.store.position()) > 0);
+        assertThat(verbs(projections.get(id("sum")))).containsExactly("stop", "rebuild-accepting-loss");
+    }
+
+    @Test
+    @DisplayName("O40: an event handler is never rebuilt, and only its own node knows the lag of a read model in memory")
+    void handlerAndMemory() {
+        KindUnderTest remote = inventory(new Node());
+        Node node = new Node();
+        node.store.handler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {}).start(node.elections);
+        start(node, Kind.MEMORY, FailurePolicy.STOP);
+        node.book("a", 1, POISON);
+
+        when(remote, id("mail (event handler)"), "owner", node.name());
+        Resource handler = when(remote, id("mail (event handler)"), "lagEvents", 0L);
+        assertThat(handler.name()).isEqualTo("mail");
+        assertThat(verbs(handler)).containsExactly("stop");
+
+        KindUnderTest local = inventory(node);
+        assertThat(when(local, id("sum"), "state", "FAILED").details()).containsEntry("lagEvents", 1L);
+        assertThat(remote.get(id("sum")).details()).containsEntry("state", "UNKNOWN").doesNotContainKey("lagEvents");
+        local.perform(id("sum"), "skip");
+        when(local, id("sum"), "lagEvents", 0L);
+    }
+}

@@ -1,0 +1,132 @@
+package io.distsync.job;
+
+import static io.distsync.admin.KindUnderTest.column;
+import static io.distsync.admin.KindUnderTest.verbs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.admin.Action;
+import io.distsync.admin.KindUnderTest;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.ShardOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The rules for the kind {@code jobs}. The operator's node has another namespace, and does not know the jobs. */
+public abstract class JobInventoryConformance extends JobCommandConformance {
+
+    private KindUnderTest operator() {
+        Node node = new Node(jobs -> jobs.namespace(nodes.unique("operators")));
+        return KindUnderTest.of(node.service(), node.jobs.inventory());
+    }
+
+    private String id() {
+        return JOB + "@" + nodes.unique("jobs");
+    }
+
+    @Test
+    @Tag("job-inventory")
+    @DisplayName("O38: any node lists the jobs of all namespaces in pages")
+    void inventoryListsAllNamespaces() {
+        KindUnderTest jobs = operator();
+        List<String> names = List.of(nodes.unique("a"), nodes.unique("a/0"), nodes.unique("b@c d"));
+        for (String namespace : List.of("operators", "other shop")) {
+            Node node = new Node(builder -> builder.namespace(nodes.unique(namespace)));
+            names.forEach(name -> node.schedule(name, EVERY_100, OPTIONS, NO_WORK));
+            moveTo(namespace.equals("operators") ? 100 : 200, node);
+            node.jobs.close();
+        }
+
+        List<Resource> all = jobs.all(ResourceQuery.defaults().withFilter(nodes.unique("")).withLimit(2));
+
+        assertThat(all).hasSize(6).allSatisfy(job -> {
+            assertThat(job.details()).containsEntry("lastOutcome", "SUCCEEDED").containsEntry("schedule", "every 100");
+            assertThat(column(jobs.get(job.id()), "runs", "outcome")).containsExactly("SUCCEEDED");
+        });
+        assertThat(all).extracting(job -> job.details().get("namespace")).contains(nodes.unique("other shop"));
+    }
+
+    @Test
+    @Tag("job-inventory")
+    @DisplayName("O38: a job shows its runs, and whether it is failing, overdue or orphaned")
+    void inventoryShowsRunsAndProblems() {
+        KindUnderTest jobs = operator();
+        Node node = new Node().schedule(JOB, EVERY_100, OPTIONS, run -> {
+            throw new IllegalStateException("secret");
+        });
+        assertThat(jobs.get(id()).problems()).isEmpty();
+        moveTo(100, node);
+        moveTo(200, node);
+
+        Resource failing = jobs.get(id());
+        assertThat(failing.problems()).singleElement().asString().contains("failing");
+        assertThat(column(failing, "runs", "due")).containsExactly(at(200).toString(), at(100).toString());
+        assertThat(failing.toString()).contains("IllegalStateException").doesNotContain("secret");
+        assertThat(jobs.withValues(id()).toString()).contains("secret");
+
+        assertThat(node.jobs.stop()).succeedsWithin(BOUND);
+        now = at(900);
+        assertThat(jobs.get(id()).problems()).anyMatch(problem -> problem.contains("orphaned"));
+        assertThat(new KindUnderTest(node.jobs.inventory()).get(id()).problems()).anyMatch(problem -> problem.contains("overdue by 10 min"));
+    }
+
+    @Test
+    @Tag("job-inventory")
+    @DisplayName("O39: a repeated action on a job is stale, but the runs of the job make no action stale")
+    void inventoryBindsActions() {
+        KindUnderTest jobs = operator();
+        Node node = start(EVERY_100, OPTIONS);
+        Action pause = jobs.offered(id(), "pause");
+        moveTo(100, node);
+
+        jobs.kind().perform(pause);
+        settle(node);
+        moveTo(210, node);
+        Action run = jobs.perform(id(), "run");
+        settle(node);
+        jobs.assertStale(run);
+        settle(node);
+        assertRan(100, 210);
+
+        jobs.perform(id(), "resume");
+        settle(node);
+        assertRan(100, 210, 200);
+        jobs.assertStale(pause);
+        node.jobs.close();
+        jobs.assertStale(new Action("jobs", id(), "delete", "", pause.expected(), Map.of()));
+        jobs.assertStale(jobs.perform(id(), "delete"));
+        assertThat(jobs.kind().find(id(), ResourceQuery.defaults())).isEmpty();
+    }
+
+    @Test
+    @Tag("job-inventory")
+    @DisplayName("O38: a job with shards shows the attempts of each shard, and cannot be deleted while one runs")
+    void inventoryShowsShards() {
+        KindUnderTest jobs = operator();
+        Node node = new Node();
+        Blocker blocker = new Blocker();
+        ShardOptions options = ShardOptions.defaults().withLease(Duration.ofDays(300)).withSettleTime(Duration.ZERO);
+        ShardGroup group = node.shards.join(nodes.unique("tenants"), 2, options, new ShardListener() {});
+        node.jobs.scheduleForEachShard(JOB, group, EVERY_100, OPTIONS, blocker);
+        soon().until(() -> group.owned().size() == 2);
+        settle(node);
+        now = at(100);
+        node.lookAtClock();
+        blocker.awaitRun();
+
+        Resource running = jobs.get(id());
+        assertThat(running.details()).containsEntry("state", "RUNNING").containsEntry("shards", 2);
+        assertThat(column(running, "runs", "outcome")).containsExactly("RUNNING");
+        assertThat(verbs(running)).containsExactly("run", "pause");
+
+        blocker.open();
+        settle(node);
+        assertThat(column(jobs.get(id()), "runs", "shard")).containsExactlyInAnyOrder(0, 1);
+    }
+}
