@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * Topic<IdRange> topic = Topic.of(OWNER.topicName(name), IdRange.class);
  * }</pre>
  *
+ * <p>The recipe also names that class in the resource {@code META-INF/distsync/topic-owners} of its jar. The inventory initializes
+ * these classes, so it hides and protects the topics even on a node that does not use the recipe.
+ *
  * <p>A declaration is never stored or sent to other processes. It applies to all services in this process, because
  * several services may share one store. Instances are immutable, and all methods are thread-safe.
  */

@@ -122,7 +122,7 @@ public final class TopicInventory implements ResourceKind {
             inspect(entries, rulesOf(topic), resource);
         }
         if (removalObstacle(topic, details).isEmpty()) {
-            resource.offer(TopicWriter.removal(details));
+            resource.offer(TopicEditor.removal(details));
         }
         return resource.build();
     }
@@ -133,12 +133,12 @@ public final class TopicInventory implements ResourceKind {
             byte[] bytes = bytesOf(entry);
             Optional<String> problem = bytes == null ? Optional.empty() : rules.problemOf(bytes);
             if (problem.isPresent() && problems++ < MAX_PROBLEMS) {
-                resource.problem("This node cannot decode " + TopicWriter.nameOf(entry.key()) + ": " + problem.get());
+                resource.problem("This node cannot decode " + TopicEditor.nameOf(entry.key()) + ": " + problem.get());
             }
             if (bytes != null && rules.canCheck() && wholeText(bytes) != null) {
-                resource.offer(TopicWriter.edit(entry, rules));
+                resource.offer(TopicEditor.edit(entry, rules));
             }
-            resource.offer(TopicWriter.deletion(entry));
+            resource.offer(TopicEditor.deletion(entry));
         }
     }
 
@@ -194,14 +194,14 @@ public final class TopicInventory implements ResourceKind {
     @Override
     public void perform(Action action) {
         String topic = Limits.checkTopic(action.id());
-        TopicWriter writer = new TopicWriter(store, action);
+        TopicEditor editor = new TopicEditor(store, action);
         switch (action.name()) {
-            case "edit" -> writer.edit(rulesOf(requireUnowned(topic)));
+            case "edit" -> editor.edit(rulesOf(requireUnowned(topic)));
             case "delete" -> {
                 requireUnowned(topic);
-                writer.delete();
+                editor.delete();
             }
-            case "remove" -> writer.remove(details -> removalObstacle(topic, details));
+            case "remove" -> editor.remove(details -> removalObstacle(topic, details));
             default -> throw action.unknown();
         }
     }
@@ -223,7 +223,7 @@ public final class TopicInventory implements ResourceKind {
     }
 
     private static Optional<String> ownerOf(String topic) {
-        return TopicOwner.of(topic)
+        return OwnerDeclarations.ownerOf(topic)
                 .map(TopicOwner::prefix)
                 .or(() -> topic.startsWith(LIBRARY) ? Optional.of(LIBRARY) : Optional.empty());
     }

@@ -102,6 +102,7 @@ public final class EventStore<E> implements AutoCloseable {
      */
     public static ResourceKind inventory(SyncService service, SyncElections elections, Iterable<? extends EventStore<?>> local) {
         return new ProjectionInventory(service, elections.inventory(), () -> StreamSupport.stream(local.spliterator(), false)
+                .<EventStore<?>>map(store -> store)
                 .filter(store -> store.log.service() == service)
                 .flatMap(store -> store.projections.all().stream()));
     }

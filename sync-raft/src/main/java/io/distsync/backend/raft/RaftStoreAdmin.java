@@ -15,6 +15,7 @@ import io.distsync.backend.support.TopicStore;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,11 @@ final class RaftStoreAdmin implements StoreAdmin {
     @Override
     public CompletionStage<Optional<TopicDetails>> describe(String topic) {
         return inspect(topic, Optional.empty(), TopicStore::describe);
+    }
+
+    @Override
+    public CompletionStage<Version> positionBefore(String topic, int changes) {
+        return inspect(topic, Version.ABSENT, found -> found.positionBefore(changes));
     }
 
     @Override

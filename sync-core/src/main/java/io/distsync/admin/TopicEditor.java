@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Offers and performs the actions on a topic. Each is an ordinary commit, so the listeners of all nodes receive it. */
-record TopicWriter(StoreAccess store, Action action) {
+record TopicEditor(StoreAccess store, Action action) {
 
     private static final String VALUE = "value";
     private static final String CONFIRM = "confirm";

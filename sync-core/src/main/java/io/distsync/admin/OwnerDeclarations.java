@@ -1,0 +1,53 @@
+package io.distsync.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.distsync.TopicOwner;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Initializes the classes that declare a {@link TopicOwner}, so that a node also knows the topics of recipes that it does not use. */
+final class OwnerDeclarations {
+
+    /** Each jar may have this resource, with one class name on each line. */
+    static final String RESOURCE = "META-INF/distsync/topic-owners";
+
+    private static volatile boolean loaded;
+
+    private OwnerDeclarations() {}
+
+    /** Returns the owner of a topic among all recipes on the class path. */
+    static Optional<TopicOwner> ownerOf(String topic) {
+        if (!loaded) { // Racing threads initialize the same classes, which is harmless.
+            initialize(TopicOwner.class.getClassLoader());
+            loaded = true;
+        }
+        return TopicOwner.of(topic);
+    }
+
+    private static void initialize(ClassLoader loader) {
+        try {
+            for (URL resource : Collections.list(loader.getResources(RESOURCE))) {
+                for (String name : classNames(resource)) {
+                    Class.forName(name, true, loader);
+                }
+            }
+        } catch (IOException | ClassNotFoundException e) {
+            throw new IllegalStateException("cannot load the classes that " + RESOURCE + " names", e);
+        }
+    }
+
+    private static List<String> classNames(URL resource) throws IOException {
+        try (InputStream in = resource.openStream()) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.distsync.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.admin.KindUnderTest;
+import io.distsync.backend.TopicOptions;
+import io.distsync.testsupport.docs.Repository;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The cases of the kind {@code topics} that need local mode or the sources. The test kit has the others. */
+class TopicInventoryTest {
+
+    record Unstorable(Thread thread) {}
+
+    @Test
+    void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
+        List<String> declaring = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importPackages("io.distsync")
+                .get(TopicOwner.class)
+                .getMethodCallsToSelf()
+                .stream()
+                .filter(call -> call.getName().equals("declare"))
+                .map(call -> call.getOriginOwner().getName())
+                .distinct()
+                .toList();
+        String resources = "sync-core/src/main/resources/";
+
+        assertThat(Repository.read(resources + OwnerDeclarations.RESOURCE).lines().skip(1))
+                .containsExactlyInAnyOrderElementsOf(declaring);
+        assertThat(Repository.read(resources + "META-INF/native-image/io.distsync/sync-core-topic-owners/reachability-metadata.json"))
+                .contains(declaring);
+    }
+
+    @Test
+    void objectWithoutAnEncodedFormIsListedButNotOfferedForEditing() {
+        try (SyncService service = SyncService.local()) {
+            service.send(Topic.of("threads", Unstorable.class), new Unstorable(Thread.currentThread()));
+
+            Resource topic = new KindUnderTest(TopicInventory.of(service)).withValues("threads");
+
+            assertThat(KindUnderTest.column(topic, "items", "value")).containsOnlyNulls();
+            assertThat(KindUnderTest.verbs(topic)).containsExactly("delete", "remove");
+        }
+    }
+
+    @Test
+    void latestChangesOfAHugeLogAreWithinReach() {
+        try (SyncService service = SyncService.local()) {
+            SyncMap<Long> map = service.map(Topic.of("log", Long.class).withRetention(TopicOptions.Retention.everything()));
+            LongStream.range(0, 20_000).forEach(i -> map.put("k" + i, i));
+
+            assertThat(KindUnderTest.column(new KindUnderTest(TopicInventory.of(service)).get("log"), "changes", "key"))
+                    .startsWith("k19999");
+        }
+    }
+}
