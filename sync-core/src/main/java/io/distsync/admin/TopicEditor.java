@@ -94,7 +94,8 @@ record TopicEditor(StoreAccess store, Action action) {
     }
 
     private TopicDetails details() {
-        return store.describe(action.id()).orElseThrow(() -> new StaleActionException(action, "the topic does not exist"));
+        return store.describe(action.id())
+                .orElseThrow(() -> new StaleActionException(action, "the topic does not exist"));
     }
 
     /** Deletes the entries, and then gives the topic an idle time, so that the store drops it as it drops any idle topic. */
@@ -143,7 +144,9 @@ record TopicEditor(StoreAccess store, Action action) {
         List<Check> checks = page.entries().stream()
                 .map(entry -> Check.versionIs(entry.key(), entry.version()))
                 .toList();
-        List<Mutation> deletes = page.entries().stream().map(entry -> Mutation.delete(entry.key())).toList();
+        List<Mutation> deletes = page.entries().stream()
+                .map(entry -> Mutation.delete(entry.key()))
+                .toList();
         if (!store.commit(action.id(), page.head(), options, checks, deletes)) {
             throw changed();
         }

@@ -77,8 +77,10 @@ public final class TopicInventory implements ResourceKind {
         TopicListing listing = store.listTopics(new TopicFilter("", query.filter()), query.cursor(), query.limit());
         List<Supplier<Optional<Resource>>> replies = store.forEach(
                 listing.topics(),
-                (admin, topic) -> admin.describe(topic).handle((details, failure) -> () -> listed(topic, details, failure)));
-        return new ResourcePage(replies.stream().flatMap(reply -> reply.get().stream()).toList(), listing.next());
+                (admin, topic) ->
+                        admin.describe(topic).handle((details, failure) -> () -> listed(topic, details, failure)));
+        return new ResourcePage(
+                replies.stream().flatMap(reply -> reply.get().stream()).toList(), listing.next());
     }
 
     /** One damaged topic must not hide the others. */
@@ -101,8 +103,14 @@ public final class TopicInventory implements ResourceKind {
                 .detail("head", details.head().toString())
                 .detail("entries", details.entries())
                 .detail("bytes", details.bytes() < 0 ? null : details.bytes())
-                .detail("retainedChanges", details.head().revision() - details.oldest().revision())
-                .detail("type", definitionOf(topic).map(each -> each.type().getTypeName()).orElse(null));
+                .detail(
+                        "retainedChanges",
+                        details.head().revision() - details.oldest().revision())
+                .detail(
+                        "type",
+                        definitionOf(topic)
+                                .map(each -> each.type().getTypeName())
+                                .orElse(null));
     }
 
     @Override
@@ -111,11 +119,16 @@ public final class TopicInventory implements ResourceKind {
     }
 
     private Resource describe(String topic, TopicDetails details, ResourceQuery query) {
-        EntrySearch.Hits page = new EntrySearch(store, "", query.filter(), query.limit()).inTopic(topic, query.cursor());
+        EntrySearch.Hits page =
+                new EntrySearch(store, "", query.filter(), query.limit()).inTopic(topic, query.cursor());
         List<Entry> entries = page.hits().stream().map(EntrySearch.Hit::entry).toList();
         boolean isOwned = ownerOf(topic).isPresent();
         Resource.Builder resource = summary(topic, details)
-                .detail("items", entries.stream().map(entry -> item(entry, query.showValues() && !isOwned)).toList())
+                .detail(
+                        "items",
+                        entries.stream()
+                                .map(entry -> item(entry, query.showValues() && !isOwned))
+                                .toList())
                 .detail("next", page.next())
                 .detail("changes", LatestChanges.of(store, topic).orElse(null));
         if (!isOwned) {
@@ -218,7 +231,8 @@ public final class TopicInventory implements ResourceKind {
         if (topic.startsWith(LIBRARY)) {
             return Optional.of("it belongs to the library");
         }
-        boolean isInUse = details.longestLeaseMillis() > 0 || service.findTopic(topic).isPresent();
+        boolean isInUse =
+                details.longestLeaseMillis() > 0 || service.findTopic(topic).isPresent();
         return isInUse && ownerOf(topic).isPresent() ? Optional.of("its recipe still uses it") : Optional.empty();
     }
 
@@ -229,7 +243,9 @@ public final class TopicInventory implements ResourceKind {
     }
 
     private Optional<Topic<?>> definitionOf(String topic) {
-        return ownerOf(topic).isPresent() ? Optional.empty() : service.findTopic(topic).or(() -> declared.apply(topic));
+        return ownerOf(topic).isPresent()
+                ? Optional.empty()
+                : service.findTopic(topic).or(() -> declared.apply(topic));
     }
 
     private ValueRules rulesOf(String topic) {

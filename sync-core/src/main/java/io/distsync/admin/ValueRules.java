@@ -99,9 +99,15 @@ final class ValueRules {
                 return target.encode(given.value());
             }
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException("the value is no " + type() + ": " + reasonOf(e).replace("the stored", "the"));
+            throw new IllegalArgumentException(
+                    "the value is no " + type() + ": " + reasonOf(e).replace("the stored", "the"));
         }
-        refuse("has properties that " + type() + " does not declare", given, exact, stored, ExactFormat.Inspection::unknown);
+        refuse(
+                "has properties that " + type() + " does not declare",
+                given,
+                exact,
+                stored,
+                ExactFormat.Inspection::unknown);
         refuse("lacks properties of " + type(), given, exact, stored, ExactFormat.Inspection::missing);
         return bytes;
     }
@@ -120,7 +126,10 @@ final class ValueRules {
         }
         if (!paths.isEmpty()) {
             throw new IllegalArgumentException("the value " + fault + ": "
-                    + paths.stream().limit(MAX_NAMED_PROPERTIES).map(Text::quote).toList());
+                    + paths.stream()
+                            .limit(MAX_NAMED_PROPERTIES)
+                            .map(Text::quote)
+                            .toList());
         }
     }
 

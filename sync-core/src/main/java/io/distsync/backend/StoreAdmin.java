@@ -44,7 +44,8 @@ public interface StoreAdmin {
      * @param changes from 1 to {@link io.distsync.version.Limits#MAX_PAGE}
      */
     default CompletionStage<Version> positionBefore(String topic, int changes) {
-        return describe(topic).thenApply(details -> details.map(TopicDetails::oldest).orElse(Version.ABSENT));
+        return describe(topic)
+                .thenApply(details -> details.map(TopicDetails::oldest).orElse(Version.ABSENT));
     }
 
     /**

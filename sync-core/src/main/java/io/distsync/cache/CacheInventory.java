@@ -44,7 +44,11 @@ record CacheInventory(
      *
      * @param options its options on this node, if this node has opened or declared it
      */
-    private record Known(String name, @Nullable SyncCache<?, ?> open, @Nullable CacheOptions options, List<Use> uses) {}
+    private record Known(
+            String name,
+            @Nullable SyncCache<?, ?> open,
+            @Nullable CacheOptions options,
+            List<Use> uses) {}
 
     @Override
     public StoredNode addTo(StoredNode node) {
@@ -53,7 +57,10 @@ record CacheInventory(
                 .limit(MAX_PUBLISHED)
                 .forEach(cache -> uses.put(
                         cache.name(),
-                        new StoredNode.CacheUse(cache.mode().name(), cache.options().settlingTime().toMillis(), separateStore)));
+                        new StoredNode.CacheUse(
+                                cache.mode().name(),
+                                cache.options().settlingTime().toMillis(),
+                                separateStore)));
         return node.withCaches(uses);
     }
 
@@ -64,7 +71,8 @@ record CacheInventory(
 
     @Override
     public ResourcePage list(ResourceQuery query) {
-        return ResourcePage.of(known(nodes()).values().stream().map(this::describe).toList(), query);
+        return ResourcePage.of(
+                known(nodes()).values().stream().map(this::describe).toList(), query);
     }
 
     @Override
@@ -79,11 +87,15 @@ record CacheInventory(
     private Map<String, Known> known(Collection<StoredNode> nodes) {
         Map<String, Known> known = new HashMap<>();
         declared.get().forEach((name, options) -> known.put(name, new Known(name, null, options, new ArrayList<>())));
-        caches.caches().forEach(cache -> known.put(cache.name(), new Known(cache.name(), cache, cache.options(), new ArrayList<>())));
+        caches.caches()
+                .forEach(cache ->
+                        known.put(cache.name(), new Known(cache.name(), cache, cache.options(), new ArrayList<>())));
         for (StoredNode node : nodes) {
-            node.caches().forEach((name, state) -> known.computeIfAbsent(name, absent -> new Known(name, null, null, new ArrayList<>()))
-                    .uses()
-                    .add(new Use(node.name(), state)));
+            node.caches()
+                    .forEach((name, state) -> known.computeIfAbsent(
+                                    name, absent -> new Known(name, null, null, new ArrayList<>()))
+                            .uses()
+                            .add(new Use(node.name(), state)));
         }
         return known;
     }
@@ -102,13 +114,18 @@ record CacheInventory(
         }
         degraded.stream()
                 .limit(MAX_NAMED_NODES)
-                .forEach(use -> resource.problem("The cache is in mode " + use.state().mode() + " on " + use.node() + "."));
+                .forEach(use ->
+                        resource.problem("The cache is in mode " + use.state().mode() + " on " + use.node() + "."));
         if (degraded.isEmpty() && open != null && open.mode() != CacheMode.NORMAL) {
             resource.problem("The cache is in mode " + open.mode() + " on this node.");
         }
         if (reaches(cache)) {
-            resource.offer(new Resource.Offer(
-                    "clear", "", "", "All nodes lose all values of the cache at once, so the load on its source rises until they are loaded again."));
+            resource.offer(
+                    new Resource.Offer(
+                            "clear",
+                            "",
+                            "",
+                            "All nodes lose all values of the cache at once, so the load on its source rises until they are loaded again."));
         }
         return resource.build();
     }
@@ -136,7 +153,8 @@ record CacheInventory(
     /** A separate store of another application may differ from the one that this node would clear. */
     private boolean reaches(Known cache) {
         return cache.options() != null
-                || (!separateStore && cache.uses().stream().noneMatch(use -> use.state().separateStore()));
+                || (!separateStore
+                        && cache.uses().stream().noneMatch(use -> use.state().separateStore()));
     }
 
     @Override
@@ -153,19 +171,25 @@ record CacheInventory(
         }
         Duration settlingTime = cache.options() != null
                 ? cache.options().settlingTime()
-                : Duration.ofMillis(cache.uses().stream().mapToLong(use -> use.state().settlingMillis()).max().orElse(0));
+                : Duration.ofMillis(cache.uses().stream()
+                        .mapToLong(use -> use.state().settlingMillis())
+                        .max()
+                        .orElse(0));
         await(cache.name(), caches.connected().clear(cache.name(), settlingTime));
     }
 
     private void await(String name, List<CompletableFuture<Void>> stripes) {
         try {
             new StoreAccess(service)
-                    .await(CompletableFuture.allOf(stripes.toArray(CompletableFuture[]::new)), OutcomeUnknownException::new);
+                    .await(
+                            CompletableFuture.allOf(stripes.toArray(CompletableFuture[]::new)),
+                            OutcomeUnknownException::new);
         } catch (NotAppliedException e) {
             if (stripes.stream().allMatch(CacheInventory::isNotApplied)) {
                 throw e;
             }
-            throw new OutcomeUnknownException("cache '" + Text.quote(name) + "' may be partly cleared; clear it again", e);
+            throw new OutcomeUnknownException(
+                    "cache '" + Text.quote(name) + "' may be partly cleared; clear it again", e);
         }
     }
 

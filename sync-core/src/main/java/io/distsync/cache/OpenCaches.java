@@ -89,8 +89,10 @@ final class OpenCaches implements CacheStore.Listener {
     /** Clears a cache, which need not be open, and returns the outcome of each stripe. Nothing repeats a failed clear. */
     List<CompletableFuture<Void>> clear(String name, Duration settlingTime) {
         String storedName = TopicName.of("", name);
-        List<Integer> stripes = IntStream.range(0, context.store().stripes()).boxed().toList();
-        List<CompletionStage<CacheStore.Reply>> replies = context.store().clearStripes(storedName, stripes, settlingTime);
+        List<Integer> stripes =
+                IntStream.range(0, context.store().stripes()).boxed().toList();
+        List<CompletionStage<CacheStore.Reply>> replies =
+                context.store().clearStripes(storedName, stripes, settlingTime);
         return stripes.stream()
                 .map(stripe -> replies.get(stripe)
                         .thenAccept(reply -> onClear(storedName, stripe, reply.position()))

@@ -164,7 +164,8 @@ public final class SyncCaches implements AutoCloseable {
      * @param declared returns the options of further caches that the application has not opened yet, by name
      */
     public ResourceKind inventory(Supplier<Map<String, CacheOptions>> declared) {
-        return new CacheInventory(this, runtime.service(), givenStore != null, Objects.requireNonNull(declared, "declared"));
+        return new CacheInventory(
+                this, runtime.service(), givenStore != null, Objects.requireNonNull(declared, "declared"));
     }
 
     /** Closes all caches and their store. Waits at most five seconds for pending invalidations, and logs their loss. */

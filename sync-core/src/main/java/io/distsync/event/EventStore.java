@@ -100,11 +100,15 @@ public final class EventStore<E> implements AutoCloseable {
      * @param elections the elections with which the projections start
      * @param local the event stores of this node. Only they know the progress of a read model in memory
      */
-    public static ResourceKind inventory(SyncService service, SyncElections elections, Iterable<? extends EventStore<?>> local) {
-        return new ProjectionInventory(service, elections.inventory(), () -> StreamSupport.stream(local.spliterator(), false)
-                .<EventStore<?>>map(store -> store)
-                .filter(store -> store.log.service() == service)
-                .flatMap(store -> store.projections.all().stream()));
+    public static ResourceKind inventory(
+            SyncService service, SyncElections elections, Iterable<? extends EventStore<?>> local) {
+        return new ProjectionInventory(
+                service,
+                null,
+                () -> StreamSupport.stream(local.spliterator(), false)
+                        .<EventStore<?>>map(store -> store)
+                        .filter(store -> store.log.service() == service)
+                        .flatMap(store -> store.projections.all().stream()));
     }
 
     /** Returns the name with which the event store was opened, without the topic prefix. */

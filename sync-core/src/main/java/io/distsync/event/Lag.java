@@ -20,7 +20,8 @@ record Lag(long events, boolean exact) {
     /** Counts the events of at most 1,000 commits. */
     static Lag behind(Version checkpoint, StoreAccess store, String topic) {
         String after = Keys.index(Chunk.revisionOf(checkpoint));
-        Page index = store.peek(topic, new Selection.Range(Keys.INDEX, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+        Page index =
+                store.peek(topic, new Selection.Range(Keys.INDEX, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
         long events = 0;
         for (Entry entry : index.entries()) {
             Versioned<byte[]> value = new Versioned<>(entry.payload().bytes(), entry.version(), true);

@@ -55,10 +55,13 @@ final class ProjectionInventory implements ResourceKind {
      * @param topic the topic of its record
      * @param own its definition on this node, if there is one
      */
-    private record Subject(String topic, String key, @Nullable Projection own) {
+    private record Subject(
+            String topic, String key, @Nullable Projection own) {
 
         String storeName() {
-            return own != null ? own.definition().events().name() : TopicName.given(topic).substring(PREFIX.length());
+            return own != null
+                    ? own.definition().events().name()
+                    : TopicName.given(topic).substring(PREFIX.length());
         }
 
         /** Returns whether the topic reveals the whole name of the event store, which a very long name prevents. */
@@ -72,7 +75,9 @@ final class ProjectionInventory implements ResourceKind {
 
         /** A read model in memory reports its progress only to its own node. */
         ProjectionRecord withReport(ProjectionRecord stored) {
-            return own == null || own.definition().model().isShared() ? stored : stored.with(own.knownRecord().report());
+            return own == null || own.definition().model().isShared()
+                    ? stored
+                    : stored.with(own.knownRecord().report());
         }
 
         int version(ProjectionRecord stored) {
@@ -88,11 +93,14 @@ final class ProjectionInventory implements ResourceKind {
     @Override
     public ResourcePage list(ResourceQuery query) {
         Set<String> known = local.get().map(ProjectionInventory::topicOf).collect(Collectors.toSet());
-        EntrySearch.Hits page = new EntrySearch(store, "", query.filter(), query.limit()).inTopics(PREFIX, known, query.cursor());
+        EntrySearch.Hits page =
+                new EntrySearch(store, "", query.filter(), query.limit()).inTopics(PREFIX, known, query.cursor());
         PayloadFormat<ProjectionRecord> format = format();
         return new ResourcePage(
                 page.hits().stream()
-                        .map(hit -> describe(subject(hit.topic(), hit.entry().key()), hit.entry().payload().value(format)))
+                        .map(hit -> describe(
+                                subject(hit.topic(), hit.entry().key()),
+                                hit.entry().payload().value(format)))
                         .toList(),
                 page.next());
     }
@@ -108,26 +116,33 @@ final class ProjectionInventory implements ResourceKind {
     }
 
     private Optional<Entry> entryOf(Subject subject) {
-        return store.peek(subject.topic(), Selection.keys(subject.key())).entries().stream().findAny();
+        return store.peek(subject.topic(), Selection.keys(subject.key())).entries().stream()
+                .findAny();
     }
 
     private Subject subject(String id) {
         int separator = id.lastIndexOf('@');
         if (separator < 0) {
-            throw new IllegalArgumentException("the id of a projection must be NAME@STORE, but is '" + Text.quote(id) + "'");
+            throw new IllegalArgumentException(
+                    "the id of a projection must be NAME@STORE, but is '" + Text.quote(id) + "'");
         }
-        return subject(Limits.checkTopic(PREFIX + id.substring(separator + 1)), Limits.checkKey(id.substring(0, separator)));
+        return subject(
+                Limits.checkTopic(PREFIX + id.substring(separator + 1)), Limits.checkKey(id.substring(0, separator)));
     }
 
     private Subject subject(String topic, String key) {
         return new Subject(
                 topic,
                 key,
-                local.get().filter(each -> each.key().equals(key) && topicOf(each).equals(topic)).findAny().orElse(null));
+                local.get()
+                        .filter(each -> each.key().equals(key) && topicOf(each).equals(topic))
+                        .findAny()
+                        .orElse(null));
     }
 
     private static String topicOf(Projection projection) {
-        return ProjectionRegistry.OWNER.topicName(projection.definition().events().name());
+        return ProjectionRegistry.OWNER.topicName(
+                projection.definition().events().name());
     }
 
     private Resource describe(Subject subject, ProjectionRecord stored) {
@@ -163,13 +178,17 @@ final class ProjectionInventory implements ResourceKind {
     /** The state is unknown if the read model is in the memory of other nodes. */
     private static String stateOf(ProjectionRecord record, boolean abandoned, boolean observable) {
         ProjectionStatus.State state = abandoned ? ProjectionStatus.State.WAITING : record.state();
-        return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable ? "UNKNOWN" : state.name();
+        return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable
+                ? "UNKNOWN"
+                : state.name();
     }
 
     private static List<String> problems(Subject subject, ProjectionRecord record, boolean abandoned) {
         List<String> problems = new ArrayList<>();
         String problem = record.problemFor(subject.version(record));
-        if (problem == null && subject.own() != null && record.excludes(subject.own().definition().model().identity())) {
+        if (problem == null
+                && subject.own() != null
+                && record.excludes(subject.own().definition().model().identity())) {
             problem = subject.own().status().problem();
         }
         if (problem != null) {
@@ -203,7 +222,8 @@ final class ProjectionInventory implements ResourceKind {
 
     private @Nullable String ownerOf(Subject subject) {
         for (String election : ProjectionDefinition.elections(subject.storeName(), subject.key())) {
-            Object leader = elections.find(election, ResourceQuery.defaults().withLimit(1))
+            Object leader = elections
+                    .find(election, ResourceQuery.defaults().withLimit(1))
                     .map(found -> found.details().get("leader"))
                     .orElse(null);
             if (leader instanceof Map<?, ?> details) {
@@ -216,7 +236,9 @@ final class ProjectionInventory implements ResourceKind {
     /** If this check misses a trim, the owner fails the rebuild and replaces nothing. */
     private boolean isTrimmed(Subject subject) {
         return !subject.isHandler()
-                && !store.peek(EventLog.OWNER.topicName(subject.storeName()), Selection.keys(Keys.TRIMMED)).entries().isEmpty();
+                && !store.peek(EventLog.OWNER.topicName(subject.storeName()), Selection.keys(Keys.TRIMMED))
+                        .entries()
+                        .isEmpty();
     }
 
     @Override
@@ -236,7 +258,9 @@ final class ProjectionInventory implements ResourceKind {
                 if (!ProjectionCommand.tokenOf(stored).equals(action.expected())) {
                     throw new StaleActionException(action, "another command has changed it");
                 }
-                if (command.offer(seen, subject.isHandler(), trimmed).filter(offer -> offer.target().equals(action.target())).isEmpty()) {
+                if (command.offer(seen, subject.isHandler(), trimmed)
+                        .filter(offer -> offer.target().equals(action.target()))
+                        .isEmpty()) {
                     throw new StaleActionException(action, "its present state does not offer this action");
                 }
                 return command.apply(stored, seen, subject.version(stored));

@@ -82,7 +82,8 @@ final class JobCommands {
     /** Requests a manual run, and returns its due time. */
     Instant trigger(String name, Consumer<Version> guard) {
         long now = storeTime();
-        StoredJobEntry entry = update(name, guard, stored -> stored.withRequest(now)).value();
+        StoredJobEntry entry =
+                update(name, guard, stored -> stored.withRequest(now)).value();
         return Instant.ofEpochMilli(Objects.requireNonNull(entry.definition()).requested());
     }
 

@@ -57,7 +57,11 @@ final class JobInventory implements ResourceKind {
     }
 
     /** A stored job. {@code local} is its status on this node, if this node has scheduled it. */
-    private record Found(String topic, StoredJob stored, JobStatus status, @Nullable JobStatus local) {}
+    private record Found(
+            String topic,
+            StoredJob stored,
+            JobStatus status,
+            @Nullable JobStatus local) {}
 
     @Override
     public String name() {
@@ -69,10 +73,12 @@ final class JobInventory implements ResourceKind {
         EntrySearch.Hits page = new EntrySearch(store, Slot.DEFINITION, query.filter(), query.limit())
                 .inTopics(prefix, Set.of(context.topic().name()), query.cursor());
         Map<String, List<Entry>> byTopic = new LinkedHashMap<>();
-        page.hits().forEach(hit -> byTopic.computeIfAbsent(hit.topic(), topic -> new ArrayList<>()).add(hit.entry()));
+        page.hits()
+                .forEach(hit -> byTopic.computeIfAbsent(hit.topic(), topic -> new ArrayList<>())
+                        .add(hit.entry()));
         List<Resource> resources = new ArrayList<>();
-        byTopic.forEach((topic, definitions) ->
-                read(topic, definitions).forEach(job -> resources.add(describe(job, query).build())));
+        byTopic.forEach((topic, definitions) -> read(topic, definitions)
+                .forEach(job -> resources.add(describe(job, query).build())));
         return new ResourcePage(resources, page.next());
     }
 
@@ -103,9 +109,10 @@ final class JobInventory implements ResourceKind {
         if (topic.equals(context.topic().name())) {
             own.status().stream().filter(JobStatus::local).forEach(status -> local.put(status.name(), status));
         }
-        return new JobReader(store, service.codec()).read(topic, definitions).stream()
-                .map(stored -> new Found(topic, stored, JobReport.of(stored, clock), local.get(stored.name())))
-                .toList();
+        return new JobReader(store, service.codec())
+                .read(topic, definitions).stream()
+                        .map(stored -> new Found(topic, stored, JobReport.of(stored, clock), local.get(stored.name())))
+                        .toList();
     }
 
     private JobClock storeClock() {
@@ -130,7 +137,9 @@ final class JobInventory implements ResourceKind {
                 .detail("local", job.local() != null)
                 .detail("shards", status.shards())
                 .detail("runningCount", status.running().size())
-                .detail("nextDue", status.nextDue() == null ? null : status.nextDue().toString())
+                .detail(
+                        "nextDue",
+                        status.nextDue() == null ? null : status.nextDue().toString())
                 .detail("overdueMillis", status.overdue().toMillis())
                 .detail("failures", status.failures())
                 .detail("lastOutcome", last == null ? null : last.outcome().name())
@@ -141,7 +150,8 @@ final class JobInventory implements ResourceKind {
             resource.problem("The job is overdue by " + overdue(status) + ".");
         }
         if (status.failures() > 0 && !paused) {
-            resource.problem("The job is failing: " + status.failures() + " of its attempts have failed since its last success.");
+            resource.problem("The job is failing: " + status.failures()
+                    + " of its attempts have failed since its last success.");
         }
         if (job.local() != null && job.local().problem() != null) {
             resource.problem("This node cannot run the job: " + job.local().problem());
@@ -165,20 +175,30 @@ final class JobInventory implements ResourceKind {
                         + (job.status().shards() > 0 ? " It runs for each shard." : "")));
         offers.add(
                 paused
-                        ? new Resource.Offer("resume", "", version, "The job makes up as many missed due times as its catch-up allows.")
-                        : new Resource.Offer("pause", "", version, "No scheduled run starts until the job is resumed. A running attempt continues."));
+                        ? new Resource.Offer(
+                                "resume",
+                                "",
+                                version,
+                                "The job makes up as many missed due times as its catch-up allows.")
+                        : new Resource.Offer(
+                                "pause",
+                                "",
+                                version,
+                                "No scheduled run starts until the job is resumed. A running attempt continues."));
         if (job.status().running().isEmpty()) {
-            offers.add(new Resource.Offer(
-                    "delete",
-                    "",
-                    version,
-                    "The history, the pause and the missed due times are deleted. A node that has the job starts it again as a new one."));
+            offers.add(
+                    new Resource.Offer(
+                            "delete",
+                            "",
+                            version,
+                            "The history, the pause and the missed due times are deleted. A node that has the job starts it again as a new one."));
         }
         return offers;
     }
 
     private static Map<String, Object> attempt(JobStatus.Running attempt) {
-        Map<String, Object> run = run(attempt.shard(), attempt.due(), attempt.attempt(), attempt.node(), attempt.started());
+        Map<String, Object> run =
+                run(attempt.shard(), attempt.due(), attempt.attempt(), attempt.node(), attempt.started());
         run.put("outcome", JobStatus.State.RUNNING.name());
         run.put("elapsedMillis", attempt.elapsed().toMillis());
         run.put("token", attempt.token().toString());
@@ -195,7 +215,8 @@ final class JobInventory implements ResourceKind {
         return run;
     }
 
-    private static Map<String, Object> run(@Nullable Integer shard, Instant due, int attempt, String node, Instant started) {
+    private static Map<String, Object> run(
+            @Nullable Integer shard, Instant due, int attempt, String node, Instant started) {
         Map<String, Object> run = new LinkedHashMap<>();
         if (shard != null) {
             run.put("shard", shard);
@@ -259,7 +280,8 @@ final class JobInventory implements ResourceKind {
     private static int separatorIn(String id) {
         int separator = id.lastIndexOf('@');
         if (separator < 0) {
-            throw new IllegalArgumentException("the id of a job must be NAME@NAMESPACE, but is '" + Text.quote(id) + "'");
+            throw new IllegalArgumentException(
+                    "the id of a job must be NAME@NAMESPACE, but is '" + Text.quote(id) + "'");
         }
         return separator;
     }

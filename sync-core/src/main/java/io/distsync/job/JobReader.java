@@ -43,7 +43,8 @@ final class JobReader {
         List<String> latest = new ArrayList<>();
         forEachSlot(topic, Slot.STATE, jobs, (job, entry) -> {
             Slot slot = Slot.parse(Slot.STATE, entry.key());
-            StoredJobEntry.State state = Objects.requireNonNull(entry.payload().value(format).state());
+            StoredJobEntry.State state =
+                    Objects.requireNonNull(entry.payload().value(format).state());
             job.setState(slot, state, entry.version());
             latest.add(slot.historyKey(state.records()));
         });
@@ -71,8 +72,10 @@ final class JobReader {
     }
 
     /** The prefix of the job {@code a} also selects the slots of the job {@code a/b}. */
-    private void forEachSlot(String topic, String kind, Map<String, StoredJob> jobs, BiConsumer<StoredJob, Entry> action) {
-        for (Entry entry : withPrefixes(topic, jobs.keySet().stream().map(job -> kind + job + "/").toList())) {
+    private void forEachSlot(
+            String topic, String kind, Map<String, StoredJob> jobs, BiConsumer<StoredJob, Entry> action) {
+        for (Entry entry : withPrefixes(
+                topic, jobs.keySet().stream().map(job -> kind + job + "/").toList())) {
             StoredJob job = jobs.get(Slot.parse(kind, entry.key()).job());
             if (job != null) {
                 action.accept(job, entry);

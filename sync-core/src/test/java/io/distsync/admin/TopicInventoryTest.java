@@ -8,7 +8,6 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
-import io.distsync.admin.KindUnderTest;
 import io.distsync.backend.TopicOptions;
 import io.distsync.testsupport.docs.Repository;
 import java.util.List;
@@ -23,20 +22,23 @@ class TopicInventoryTest {
     @Test
     void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
         List<String> declaring = new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.distsync")
-                .get(TopicOwner.class)
-                .getMethodCallsToSelf()
-                .stream()
-                .filter(call -> call.getName().equals("declare"))
-                .map(call -> call.getOriginOwner().getName())
-                .distinct()
-                .toList();
+                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                        .importPackages("io.distsync")
+                        .get(TopicOwner.class)
+                        .getMethodCallsToSelf()
+                        .stream()
+                        .filter(call -> call.getName().equals("declare"))
+                        .map(call -> call.getOriginOwner().getName())
+                        .distinct()
+                        .toList();
         String resources = "sync-core/src/main/resources/";
 
-        assertThat(Repository.read(resources + OwnerDeclarations.RESOURCE).lines().skip(1))
+        assertThat(Repository.read(resources + OwnerDeclarations.RESOURCE)
+                        .lines()
+                        .skip(1))
                 .containsExactlyInAnyOrderElementsOf(declaring);
-        assertThat(Repository.read(resources + "META-INF/native-image/io.distsync/sync-core-topic-owners/reachability-metadata.json"))
+        assertThat(Repository.read(resources
+                        + "META-INF/native-image/io.distsync/sync-core-topic-owners/reachability-metadata.json"))
                 .contains(declaring);
     }
 
@@ -55,7 +57,8 @@ class TopicInventoryTest {
     @Test
     void latestChangesOfAHugeLogAreWithinReach() {
         try (SyncService service = SyncService.local()) {
-            SyncMap<Long> map = service.map(Topic.of("log", Long.class).withRetention(TopicOptions.Retention.everything()));
+            SyncMap<Long> map =
+                    service.map(Topic.of("log", Long.class).withRetention(TopicOptions.Retention.everything()));
             LongStream.range(0, 20_000).forEach(i -> map.put("k" + i, i));
 
             assertThat(KindUnderTest.column(new KindUnderTest(TopicInventory.of(service)).get("log"), "changes", "key"))

@@ -4,12 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
-import io.distsync.admin.Action;
-import io.distsync.admin.Resource;
-import io.distsync.admin.ResourceKind;
-import io.distsync.admin.ResourcePage;
-import io.distsync.admin.ResourceQuery;
-import io.distsync.admin.StaleActionException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,8 +69,7 @@ public record KindUnderTest(ResourceKind kind) {
 
     /** Returns one field of each part in a list of the details. */
     public static List<Object> column(Resource resource, String list, String field) {
-        return ((List<?>) Objects.requireNonNull(resource.details().get(list), list)).stream()
-                .<Object>map(part -> ((Map<?, ?>) part).get(field))
-                .toList();
+        return ((List<?>) Objects.requireNonNull(resource.details().get(list), list))
+                .stream().<Object>map(part -> ((Map<?, ?>) part).get(field)).toList();
     }
 }

@@ -13,10 +13,6 @@ import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
-import io.distsync.admin.Action;
-import io.distsync.admin.Resource;
-import io.distsync.admin.ResourceQuery;
-import io.distsync.admin.TopicInventory;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
@@ -64,7 +60,12 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         /** Writes as another release or another codec would. */
         void putRaw(String topic, String key, byte[] value) {
             Version head = store.peek(topic, Selection.none()).head();
-            store.commit(topic, head, TopicOptions.defaults(), List.of(), List.of(Mutation.put(key, Payload.ofBytes(value))));
+            store.commit(
+                    topic,
+                    head,
+                    TopicOptions.defaults(),
+                    List.of(),
+                    List.of(Mutation.put(key, Payload.ofBytes(value))));
         }
 
         @Override
@@ -92,22 +93,31 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         Node operator = new Node();
         String id = limits().name();
 
-        assertThat(operator.topics.all(ResourceQuery.defaults().withFilter(id))).singleElement().satisfies(topic -> assertThat(topic.details())
-                .containsEntry("entries", 5L)
-                .containsEntry("retainedChanges", 5L)
-                .containsEntry("head", map.read(Selection.none()).head().toString()));
+        assertThat(operator.topics.all(ResourceQuery.defaults().withFilter(id)))
+                .singleElement()
+                .satisfies(topic -> assertThat(topic.details())
+                        .containsEntry("entries", 5L)
+                        .containsEntry("retainedChanges", 5L)
+                        .containsEntry("head", map.read(Selection.none()).head().toString()));
         List<Object> paged = new ArrayList<>();
         String cursor = null;
         do {
-            Resource page = operator.topics.kind().find(id, ResourceQuery.defaults().withLimit(1).withCursor(cursor)).orElseThrow();
+            Resource page = operator.topics
+                    .kind()
+                    .find(id, ResourceQuery.defaults().withLimit(1).withCursor(cursor))
+                    .orElseThrow();
             paged.addAll(column(page, "items", "key"));
             cursor = (String) page.details().get("next");
         } while (cursor != null);
         assertThat(paged).isEqualTo(keys);
-        Resource filtered = operator.topics.kind().find(id, ResourceQuery.defaults().withFilter("b")).orElseThrow();
+        Resource filtered = operator.topics
+                .kind()
+                .find(id, ResourceQuery.defaults().withFilter("b"))
+                .orElseThrow();
         assertThat(column(filtered, "items", "key")).isEqualTo(keys.subList(1, 4));
         assertThat(operator.topics.get(id).toString()).doesNotContain("secret");
-        assertThat(column(operator.topics.withValues(id), "items", "value")).contains("{\"requests\":1,\"note\":\"secret\"}");
+        assertThat(column(operator.topics.withValues(id), "items", "value"))
+                .contains("{\"requests\":1,\"note\":\"secret\"}");
         assertThat(operator.service().findTopic(id)).isEmpty();
     }
 
@@ -119,15 +129,23 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         fill(map, 0, 500);
         for (int i = 500; i < 520; i++) {
             fill(map, i, 1);
-            node.store.await(node.store.admin().raiseEpoch(i == 500 ? map.read(Selection.none()).head().epoch() + 1 : 0));
+            node.store.await(node.store
+                    .admin()
+                    .raiseEpoch(i == 500 ? map.read(Selection.none()).head().epoch() + 1 : 0));
         }
         map.remove("k10000");
 
         Resource topic = node.topics.get(limits().name());
 
-        assertThat(column(topic, "changes", "key")).hasSize(20).startsWith("k10000", "k10519").endsWith("k10501");
+        assertThat(column(topic, "changes", "key"))
+                .hasSize(20)
+                .startsWith("k10000", "k10519")
+                .endsWith("k10501");
         assertThat(column(topic, "changes", "cause")).startsWith("DELETE", "WRITE");
-        assertThat(node.store.await(node.store.admin().positionBefore(limits().name(), 20)).revision()).isLessThanOrEqualTo(501);
+        assertThat(node.store
+                        .await(node.store.admin().positionBefore(limits().name(), 20))
+                        .revision())
+                .isLessThanOrEqualTo(501);
     }
 
     @Test
@@ -146,7 +164,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("O32: an edit and a deletion reach the views of all nodes, and apply only to the version that was seen")
+    @DisplayName(
+            "O32: an edit and a deletion reach the views of all nodes, and apply only to the version that was seen")
     void editAndDelete() {
         Node owner = new Node();
         Node operator = new Node();
@@ -154,14 +173,20 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         owner.service().send(topic, SECRET);
         try (DistributedSync<Limit> view = owner.service().sync(topic)) {
             Action deletion = operator.topics.offered(topic.name(), "delete");
-            Action edit = operator.topics.offered(topic.name(), "edit").withArgument("value", " {\"requests\": 7, \"note\": \"\"}\n");
+            Action edit = operator.topics
+                    .offered(topic.name(), "edit")
+                    .withArgument("value", " {\"requests\": 7, \"note\": \"\"}\n");
 
             operator.topics.kind().perform(edit);
 
             eventually().until(() -> view.get().requests() == 7);
             operator.topics.assertStale(edit);
             operator.topics.assertStale(deletion);
-            assertThat(owner.service().optimisticUpdate(topic, limit -> new Limit(limit.requests() + 1, "")).value().requests()).isEqualTo(8);
+            assertThat(owner.service()
+                            .optimisticUpdate(topic, limit -> new Limit(limit.requests() + 1, ""))
+                            .value()
+                            .requests())
+                    .isEqualTo(8);
             operator.topics.perform(topic.name(), "delete");
             eventually().until(() -> view.get().requests() == 0);
         }
@@ -186,13 +211,15 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
                 .withMessageNotContaining("secret")
                 .withNoCause());
         for (String malformed : List.of("", "null", "{\"note\":secret}", "{} {}", "\"secret", "[1,")) {
-            assertThatIllegalArgumentException().as(malformed)
+            assertThatIllegalArgumentException()
+                    .as(malformed)
                     .isThrownBy(() -> stranger.edit(limits(), malformed))
                     .withMessageNotContaining("secret");
         }
 
         assertThat(owner.service().fetchLatest(limits()).orElseThrow().value()).isEqualTo(SECRET);
-        assertThat(stranger.topics.get(limits().name()).actions().get(0).warning()).contains("unchecked");
+        assertThat(stranger.topics.get(limits().name()).actions().get(0).warning())
+                .contains("unchecked");
         assertThat(owner.topics.get(limits().name()).actions().get(0).warning()).doesNotContain("unchecked");
     }
 
@@ -203,7 +230,11 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         String id = limits().name();
         node.putRaw(id, "", "{\"requests\":\"secret\"".getBytes(UTF_8));
         try (DistributedSync<Limit> view = node.service().sync(limits().withInitial(() -> new Limit(0, "")))) {
-            assertThat(node.topics.get(id).problems()).singleElement().asString().contains("cannot decode the state").doesNotContain("secret");
+            assertThat(node.topics.get(id).problems())
+                    .singleElement()
+                    .asString()
+                    .contains("cannot decode the state")
+                    .doesNotContain("secret");
 
             node.edit(limits(), "{\"requests\":3,\"note\":\"\"}");
 
@@ -212,7 +243,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         }
         node.putRaw(id, "", "{\"requests\":3,\"note\":\"\",\"burst\":9}".getBytes(UTF_8));
         node.edit(limits(), "{\"requests\":4,\"note\":\"\",\"burst\":9}");
-        assertThat(column(node.topics.withValues(id), "items", "value")).containsExactly("{\"requests\":4,\"note\":\"\",\"burst\":9}");
+        assertThat(column(node.topics.withValues(id), "items", "value"))
+                .containsExactly("{\"requests\":4,\"note\":\"\",\"burst\":9}");
     }
 
     @Test
@@ -225,7 +257,9 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         counts.commit(commit -> commit.put("a", 5L, LeaseOptions.lease("holder", Duration.ofMinutes(5))));
 
         for (String value : List.of("1.5", "\"7\"", "{}", "9007199254740992")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> stranger.edit(topic, value)).withMessageContaining("whole number");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> stranger.edit(topic, value))
+                    .withMessageContaining("whole number");
         }
         stranger.edit(topic, " 40\n");
 
@@ -239,7 +273,9 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     @Test
     @DisplayName("O34: an edit neither trims a permanent log nor adds values to a keys-only log")
     void optionsStay() {
-        Topic<Limit> topic = limits().withRetention(TopicOptions.Retention.everything()).withKeysOnlyLog().withIdleExpiry(Duration.ofDays(9));
+        Topic<Limit> topic = limits().withRetention(TopicOptions.Retention.everything())
+                .withKeysOnlyLog()
+                .withIdleExpiry(Duration.ofDays(9));
         fill(new Node().service().map(topic), 0, 1_500);
         Node stranger = new Node();
         TopicDetails before = stranger.store.describe(topic.name()).orElseThrow();
@@ -267,7 +303,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
             assertThat(topic.details()).containsEntry("owner", prefix);
             assertThat(topic.toString()).doesNotContain("secret");
             assertThat(verbs(topic)).isEqualTo(prefix.equals("sync.") ? List.of() : List.of("remove"));
-            for (String verb : prefix.equals("sync.") ? List.of("edit", "delete", "remove") : List.of("edit", "delete")) {
+            for (String verb :
+                    prefix.equals("sync.") ? List.of("edit", "delete", "remove") : List.of("edit", "delete")) {
                 Action action = new Action("topics", id, verb, "key", version, Map.of("value", "1", "confirm", id));
                 assertThatThrownBy(() -> node.topics.kind().perform(action)).isInstanceOf(RejectedException.class);
             }
@@ -285,7 +322,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         fill(map, 300, 1);
         node.topics.assertStale(outdated);
         Action removal = node.topics.offered(id, "remove");
-        assertThatIllegalArgumentException().isThrownBy(() -> node.topics.kind().perform(removal.withArgument("confirm", "yes")));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.topics.kind().perform(removal.withArgument("confirm", "yes")));
 
         node.topics.kind().perform(removal.withArgument("confirm", id));
 
@@ -295,7 +333,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("O37: a node is listed while it runs, returns after its lease has expired, and shows an outdated configuration")
+    @DisplayName(
+            "O37: a node is listed while it runs, returns after its lease has expired, and shows an outdated configuration")
     void nodeEntries() {
         Node first = new Node();
         KindUnderTest listed = new KindUnderTest(new NodeInventory(new Node().service()));
@@ -308,15 +347,19 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
             b.rewrite();
             timers.advance(Duration.ofMillis(1));
             assertThat(listed.all(ours)).hasSize(2).allSatisfy(node -> {
-                assertThat(node.details()).containsEntry("release", "1.2").containsEntry("configVersions", Map.of("default", 4L));
+                assertThat(node.details())
+                        .containsEntry("release", "1.2")
+                        .containsEntry("configVersions", Map.of("default", 4L));
                 assertThat(node.problems()).isEmpty();
             });
 
             changing.set(described("a", 5, Map.of("default", 6L)));
             timers.advance(Duration.ofSeconds(1));
-            assertThat(listed.all(ours)).flatExtracting(Resource::problems).satisfiesExactly(
-                    problem -> assertThat(problem).contains("rejects version 6"),
-                    problem -> assertThat(problem).contains("another node uses version 5"));
+            assertThat(listed.all(ours))
+                    .flatExtracting(Resource::problems)
+                    .satisfiesExactly(
+                            problem -> assertThat(problem).contains("rejects version 6"),
+                            problem -> assertThat(problem).contains("another node uses version 5"));
 
             nodes.advance(Duration.ofSeconds(31));
             assertThat(listed.all(ours)).isEmpty();
@@ -327,7 +370,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     private StoredNode described(String name, long version, Map<String, Long> rejected) {
-        StoredNode.ConfigUse config = new StoredNode.ConfigUse(nodes.unique("shop"), Map.of("default", version), rejected, true);
+        StoredNode.ConfigUse config =
+                new StoredNode.ConfigUse(nodes.unique("shop"), Map.of("default", version), rejected, true);
         return new StoredNode(nodes.unique(name), "host", "shop", "1.2", "test", 0, config, Map.of());
     }
 }

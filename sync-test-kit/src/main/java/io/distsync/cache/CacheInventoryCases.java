@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.admin.Action;
 import io.distsync.admin.KindUnderTest;
 import io.distsync.cache.CacheNodes.Node;
-import io.distsync.cache.SyncCaches;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.node.NodeEntry;
 import io.distsync.internal.node.StoredNode;
@@ -35,7 +34,9 @@ abstract class CacheInventoryCases extends CacheTestCase {
 
         assertThat(read(first)).isEqualTo("new");
         awaitValue("new", second);
-        assertThat(caches.get(nodes().cacheName).details()).containsEntry("mode", "NORMAL").containsKey("misses");
+        assertThat(caches.get(nodes().cacheName).details())
+                .containsEntry("mode", "NORMAL")
+                .containsKey("misses");
     }
 
     @Test
@@ -55,7 +56,9 @@ abstract class CacheInventoryCases extends CacheTestCase {
             caches.perform(nodes().cacheName, "clear");
 
             awaitValue("new", user);
-            assertThat(caches.get(nodes().cacheName).details()).containsEntry("nodeCount", 1).doesNotContainKey("misses");
+            assertThat(caches.get(nodes().cacheName).details())
+                    .containsEntry("nodeCount", 1)
+                    .doesNotContainKey("misses");
         }
     }
 

@@ -8,11 +8,6 @@ import io.distsync.admin.KindUnderTest;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.error.RejectedException;
-import io.distsync.event.EventHandlerOptions;
-import io.distsync.event.EventStore;
-import io.distsync.event.FailurePolicy;
-import io.distsync.event.ProjectionStatus;
-import io.micrometer.observation.transport.Kind;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -21,7 +16,8 @@ import org.junit.jupiter.api.Test;
 abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     private static KindUnderTest inventory(Node node) {
-        return KindUnderTest.of(node.service(), EventStore.inventory(node.service(), node.elections, List.of(node.store)));
+        return KindUnderTest.of(
+                node.service(), EventStore.inventory(node.service(), node.elections, List.of(node.store)));
     }
 
     private String id(String key) {
@@ -30,7 +26,10 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     private static Resource when(KindUnderTest kind, String id, String detail, Object value) {
         return eventually()
-                .until(() -> kind.kind().find(id, ResourceQuery.defaults()), found -> found.isPresent() && value.equals(found.get().details().get(detail)))
+                .until(
+                        () -> kind.kind().find(id, ResourceQuery.defaults()),
+                        found -> found.isPresent()
+                                && value.equals(found.get().details().get(detail)))
                 .orElseThrow();
     }
 
@@ -46,14 +45,20 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
         Resource failed = when(projections, id("sum"), "state", "FAILED");
 
-        assertThat(failed.details()).containsEntry("lagEvents", 203L).containsEntry("owner", node.name()).containsEntry("type", "projection");
+        assertThat(failed.details())
+                .containsEntry("lagEvents", 203L)
+                .containsEntry("owner", node.name())
+                .containsEntry("type", "projection");
         assertThat(failed.problems()).singleElement().asString().contains("event 3 of stream 'a'");
         assertThat(projections.all(ResourceQuery.defaults().withFilter("sum"))).contains(failed);
 
         projections.assertStale(projections.perform(id("sum"), "skip"));
         assertThat(when(projections, id("sum"), "lagEvents", 0L).problems()).isEmpty();
         running.projection().close();
-        assertThat(when(projections, id("sum"), "state", "WAITING").problems()).singleElement().asString().contains("No node runs it");
+        assertThat(when(projections, id("sum"), "state", "WAITING").problems())
+                .singleElement()
+                .asString()
+                .contains("No node runs it");
     }
 
     @Test
@@ -84,11 +89,14 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
     }
 
     @Test
-    @DisplayName("O40: an event handler is never rebuilt, and only its own node knows the lag of a read model in memory")
+    @DisplayName(
+            "O40: an event handler is never rebuilt, and only its own node knows the lag of a read model in memory")
     void handlerAndMemory() {
         KindUnderTest remote = inventory(new Node());
         Node node = new Node();
-        node.store.handler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {}).start(node.elections);
+        node.store
+                .handler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {})
+                .start(node.elections);
         start(node, Kind.MEMORY, FailurePolicy.STOP);
         node.book("a", 1, POISON);
 
@@ -99,7 +107,9 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
         KindUnderTest local = inventory(node);
         assertThat(when(local, id("sum"), "state", "FAILED").details()).containsEntry("lagEvents", 1L);
-        assertThat(remote.get(id("sum")).details()).containsEntry("state", "UNKNOWN").doesNotContainKey("lagEvents");
+        assertThat(remote.get(id("sum")).details())
+                .containsEntry("state", "UNKNOWN")
+                .doesNotContainKey("lagEvents");
         local.perform(id("sum"), "skip");
         when(local, id("sum"), "lagEvents", 0L);
     }

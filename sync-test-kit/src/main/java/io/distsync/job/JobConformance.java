@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.ServiceClosedException;
-import io.distsync.job.JobRecord;
-import io.distsync.job.JobRun;
-import io.distsync.job.JobSchedule;
-import io.distsync.job.JobTask;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;

@@ -14,6 +14,7 @@ import io.distsync.shard.ShardOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,15 +36,16 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
     @DisplayName("O38: any node lists the jobs of all namespaces in pages")
     void inventoryListsAllNamespaces() {
         KindUnderTest jobs = operator();
-        List<String> names = List.of(nodes.unique("a"), nodes.unique("a/0"), nodes.unique("b@c d"));
         for (String namespace : List.of("operators", "other shop")) {
             Node node = new Node(builder -> builder.namespace(nodes.unique(namespace)));
-            names.forEach(name -> node.schedule(name, EVERY_100, OPTIONS, NO_WORK));
+            Stream.of("a", "a/0", "b@c d")
+                    .forEach(name -> node.schedule(nodes.unique(namespace + name), EVERY_100, OPTIONS, NO_WORK));
             moveTo(namespace.equals("operators") ? 100 : 200, node);
             node.jobs.close();
         }
 
-        List<Resource> all = jobs.all(ResourceQuery.defaults().withFilter(nodes.unique("")).withLimit(2));
+        List<Resource> all =
+                jobs.all(ResourceQuery.defaults().withFilter(nodes.unique("")).withLimit(2));
 
         assertThat(all).hasSize(6).allSatisfy(job -> {
             assertThat(job.details()).containsEntry("lastOutcome", "SUCCEEDED").containsEntry("schedule", "every 100");
@@ -73,7 +75,8 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
         assertThat(node.jobs.stop()).succeedsWithin(BOUND);
         now = at(900);
         assertThat(jobs.get(id()).problems()).anyMatch(problem -> problem.contains("orphaned"));
-        assertThat(new KindUnderTest(node.jobs.inventory()).get(id()).problems()).anyMatch(problem -> problem.contains("overdue by 10 min"));
+        assertThat(new KindUnderTest(node.jobs.inventory()).get(id()).problems())
+                .anyMatch(problem -> problem.contains("overdue by 10 min"));
     }
 
     @Test
@@ -92,11 +95,11 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
         settle(node);
         jobs.assertStale(run);
         settle(node);
-        assertRan(100, 210);
+        assertThat(runs).extracting(JobRun::manual).containsExactly(false, true);
 
         jobs.perform(id(), "resume");
         settle(node);
-        assertRan(100, 210, 200);
+        assertThat(runs).hasSize(3).last().extracting(JobRun::due).isEqualTo(at(200));
         jobs.assertStale(pause);
         node.jobs.close();
         jobs.assertStale(new Action("jobs", id(), "delete", "", pause.expected(), Map.of()));
@@ -111,7 +114,8 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
         KindUnderTest jobs = operator();
         Node node = new Node();
         Blocker blocker = new Blocker();
-        ShardOptions options = ShardOptions.defaults().withLease(Duration.ofDays(300)).withSettleTime(Duration.ZERO);
+        ShardOptions options =
+                ShardOptions.defaults().withLease(Duration.ofDays(300)).withSettleTime(Duration.ZERO);
         ShardGroup group = node.shards.join(nodes.unique("tenants"), 2, options, new ShardListener() {});
         node.jobs.scheduleForEachShard(JOB, group, EVERY_100, OPTIONS, blocker);
         soon().until(() -> group.owned().size() == 2);

@@ -50,6 +50,8 @@ public final class Cursors {
     }
 
     private static String decode(String part) {
-        return ByteBuffer.wrap(Base64.getUrlDecoder().decode(part)).asCharBuffer().toString();
+        return ByteBuffer.wrap(Base64.getUrlDecoder().decode(part))
+                .asCharBuffer()
+                .toString();
     }
 }

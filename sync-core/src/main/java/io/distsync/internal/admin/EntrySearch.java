@@ -76,7 +76,9 @@ public final class EntrySearch {
         do {
             TopicListing batch =
                     store.await(store.admin().listTopics(TopicFilter.prefix(topicPrefix), position, TOPICS_PER_BATCH));
-            if (!finish(batch.topics().stream().filter(each -> !known.contains(each)).toList())) {
+            if (!finish(batch.topics().stream()
+                    .filter(each -> !known.contains(each))
+                    .toList())) {
                 return new Hits(hits, Cursors.pack("", position, topic, key));
             }
             position = batch.next();

@@ -97,8 +97,10 @@ public final class NodeEntry implements AutoCloseable {
         Version head = head();
         // Several nodes can have one name, such as two applications in one process.
         key = key != null ? key : node.name() + "#" + leaseId.substring(0, 8);
-        Payload payload = Payload.ofBytes(service.codec().<StoredNode>format(StoredNode.class).encode(node));
-        store.commit(TOPIC, head, OPTIONS, List.of(), List.of(Mutation.put(key, payload, LeaseRule.set(leaseId, LEASE))));
+        Payload payload = Payload.ofBytes(
+                service.codec().<StoredNode>format(StoredNode.class).encode(node));
+        store.commit(
+                TOPIC, head, OPTIONS, List.of(), List.of(Mutation.put(key, payload, LeaseRule.set(leaseId, LEASE))));
         written = node;
     }
 

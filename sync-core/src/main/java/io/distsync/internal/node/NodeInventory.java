@@ -54,7 +54,8 @@ public final class NodeInventory implements ResourceKind {
         String after = null;
         Page page;
         do {
-            page = store.peek(NodeEntry.TOPIC, new Selection.Range("", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+            page = store.peek(
+                    NodeEntry.TOPIC, new Selection.Range("", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
             for (Entry entry : page.entries()) {
                 nodes.put(entry.key(), entry.payload().value(format));
                 after = entry.key();
@@ -66,8 +67,12 @@ public final class NodeInventory implements ResourceKind {
     private List<Resource> resources() {
         Map<String, StoredNode> nodes = read();
         Map<List<String>, Long> newest = new HashMap<>();
-        nodes.values().stream().map(StoredNode::config).filter(Objects::nonNull).forEach(config -> config.versions()
-                .forEach((profile, version) -> newest.merge(List.of(config.application(), profile), version, Math::max)));
+        nodes.values().stream()
+                .map(StoredNode::config)
+                .filter(Objects::nonNull)
+                .forEach(config -> config.versions()
+                        .forEach((profile, version) ->
+                                newest.merge(List.of(config.application(), profile), version, Math::max)));
         return nodes.entrySet().stream()
                 .map(node -> describe(node.getKey(), node.getValue(), newest))
                 .toList();
@@ -91,7 +96,8 @@ public final class NodeInventory implements ResourceKind {
             long elsewhere = newest.getOrDefault(List.of(config.application(), profile), used);
             String uses = "The node uses version " + used + " of the configuration for '" + Text.quote(profile) + "'";
             if (rejected != null) {
-                resource.problem(uses + ", and rejects version " + rejected + ". Its endpoint syncconfig has the reason.");
+                resource.problem(
+                        uses + ", and rejects version " + rejected + ". Its endpoint syncconfig has the reason.");
             } else if (elsewhere > used) {
                 resource.problem(uses + ", while another node uses version " + elsewhere + ".");
             }

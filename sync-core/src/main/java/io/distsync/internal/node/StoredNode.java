@@ -36,7 +36,8 @@ public record StoredNode(
      * @param rejected the newer versions that the node does not use, for each profile
      * @param current whether the node receives changes
      */
-    public record ConfigUse(String application, Map<String, Long> versions, Map<String, Long> rejected, boolean current) {}
+    public record ConfigUse(
+            String application, Map<String, Long> versions, Map<String, Long> rejected, boolean current) {}
 
     /**
      * The state of a cache on a node.

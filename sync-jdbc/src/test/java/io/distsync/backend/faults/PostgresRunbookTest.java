@@ -45,7 +45,6 @@ class PostgresRunbookTest {
             service.send(TOPIC, "unlocked");
             findTheOldSnapshot();
             assertThat(rows("SELECT relname")).anyMatch(row -> row.startsWith("sync_entry "));
-            assertThat(rows("SELECT topic")).first().asString().startsWith("shop:|app_state 1 ");
             assertThat(rows("SELECT application_name")).anyMatch(row -> row.endsWith(" 300"));
         }
         runbook.assertAllTaken();

@@ -7,6 +7,7 @@ import static io.distsync.backend.faults.RedisDeployment.Topology.SERVER;
 
 import io.distsync.backend.faults.OperationsRow.Steps;
 import io.distsync.backend.faults.RedisDeployment.Topology;
+import io.distsync.lease.Release;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class OperationsTest {
             redis(CLUSTER, RedisProcedures::changePrefix, "Changing the prefix"),
             redis(SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
             redis(SERVER, RedisProcedures::removeStuckLock, "Removing a stuck lock"),
-            redis(SERVER, RedisProcedures::deleteTopic, "Deleting a topic"),
+            redis(SERVER, RedisProcedures::deleteTopic, "Deleting a damaged topic"),
             rollingUpdateFrom(new Release("0.1.0")),
             rollingUpdateFrom(Release.previous()),
             redis(

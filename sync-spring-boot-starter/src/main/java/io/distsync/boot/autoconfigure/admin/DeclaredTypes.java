@@ -33,7 +33,8 @@ final class DeclaredTypes implements Function<String, Optional<Topic<?>>> {
         Map<String, Topic<?>> found = new HashMap<>();
         Set<String> ambiguous = new HashSet<>();
         AnnotatedTypes.find(context, context.getEnvironment(), context).topics().forEach((type, name) -> {
-            if (Limits.isTopic(name) && found.put(name, Topic.of(ClassUtils.resolveClassName(type, context.getClassLoader()))) != null) {
+            if (Limits.isTopic(name)
+                    && found.put(name, Topic.of(ClassUtils.resolveClassName(type, context.getClassLoader()))) != null) {
                 ambiguous.add(name);
             }
         });

@@ -23,7 +23,11 @@ final class NodeLifecycle implements SmartLifecycle, StoreResetListener {
     private final Supplier<Stream<StoredNode.Contributor>> contributors;
     private volatile @Nullable NodeEntry entry;
 
-    NodeLifecycle(SyncService service, Environment environment, TimeSource time, Supplier<Stream<StoredNode.Contributor>> contributors) {
+    NodeLifecycle(
+            SyncService service,
+            Environment environment,
+            TimeSource time,
+            Supplier<Stream<StoredNode.Contributor>> contributors) {
         this.service = service;
         this.contributors = contributors;
         this.fixed = new StoredNode(

@@ -57,8 +57,10 @@ public final class SyncAdminAutoConfiguration {
     /** It is declared here, because the auto-configuration for events applies only on a node with an event store. */
     @Bean
     @ConditionalOnSingleCandidate(SyncElections.class)
-    ResourceKind syncProjectionInventory(ActiveService active, SyncElections elections, ObjectProvider<EventStore<?>> stores) {
-        return EventStore.inventory(active.service(), elections, () -> stores.stream().iterator());
+    ResourceKind syncProjectionInventory(
+            ActiveService active, SyncElections elections, ObjectProvider<EventStore<?>> stores) {
+        return EventStore.inventory(
+                active.service(), elections, () -> stores.stream().iterator());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -97,9 +99,13 @@ public final class SyncAdminAutoConfiguration {
                     TimeSource time,
                     ObjectProvider<StatusSection> sections,
                     ObjectProvider<ResourceKind> kinds) {
-                return new NodeLifecycle(active.service(), environment, time, () -> Stream.concat(sections.stream(), kinds.stream())
-                        .filter(StoredNode.Contributor.class::isInstance)
-                        .map(StoredNode.Contributor.class::cast));
+                return new NodeLifecycle(
+                        active.service(),
+                        environment,
+                        time,
+                        () -> Stream.concat(sections.stream(), kinds.stream())
+                                .filter(StoredNode.Contributor.class::isInstance)
+                                .map(StoredNode.Contributor.class::cast));
             }
 
             @Bean

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.distsync.admin.Action;
 import io.distsync.admin.SyncAdmin;
 import java.security.Principal;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -31,6 +32,7 @@ final class SyncAdminEndpointActions {
      *
      * @param actor the operator's name; the name of an authenticated user replaces it
      * @param value the argument of an action that takes one
+     * @param confirm the id of the resource, for an action that destroys it
      */
     @WriteOperation
     WebEndpointResponse<Object> perform(
@@ -42,13 +44,16 @@ final class SyncAdminEndpointActions {
             @Nullable String expected,
             @Nullable String reason,
             @Nullable String actor,
-            @Nullable String value) {
+            @Nullable String value,
+            @Nullable String confirm) {
         return AdminResponses.respond(() -> {
             if (id == null || action == null || expected == null) {
                 throw new IllegalArgumentException(
                         "the request needs the fields id, action and expected; the resource lists them under 'actions'");
             }
-            Map<String, String> arguments = value == null ? Map.of() : Map.of("value", value);
+            Map<String, String> arguments = new HashMap<>();
+            arguments.compute("value", (name, absent) -> value);
+            arguments.compute("confirm", (name, absent) -> confirm);
             admin.perform(
                     new Action(kind, id, action, requireNonNullElse(target, ""), expected, arguments),
                     actor(security, actor),

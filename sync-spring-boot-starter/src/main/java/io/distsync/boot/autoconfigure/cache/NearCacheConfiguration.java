@@ -45,7 +45,8 @@ class NearCacheConfiguration {
 
     @Bean
     @ConditionalOnSingleCandidate(SyncCaches.class)
-    ResourceKind syncCacheInventory(SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {
+    ResourceKind syncCacheInventory(
+            SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {
         return caches.inventory(() -> managers.stream()
                 .flatMap(manager -> manager.getCacheNames().stream())
                 .distinct()

@@ -81,7 +81,8 @@ final class ConfigSection implements StatusSection, StoreResetListener, StoredNo
         Map<String, Long> used = versions(status.active());
         Map<String, Long> rejected = status.problems().isEmpty() ? new HashMap<>() : versions(status.latest());
         rejected.entrySet().removeAll(used.entrySet());
-        return node.withConfig(new StoredNode.ConfigUse(application, used, rejected, status.feed() == FeedState.CURRENT));
+        return node.withConfig(
+                new StoredNode.ConfigUse(application, used, rejected, status.feed() == FeedState.CURRENT));
     }
 
     @Override

@@ -5,28 +5,12 @@ import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
 import java.time.Instant;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-import org.springframework.boot.actuate.endpoint.SanitizableData;
 
-/** The JSON forms of jobs in the endpoints {@code sync} and {@code syncjobs}. */
+/** The JSON forms of jobs in the endpoint {@code sync}. */
 final class JobDescriptors {
 
-    /** Matches the class name at the start of {@link Throwable#toString()}. */
-    private static final Pattern EXCEPTION_TYPE = Pattern.compile("(?:[a-z_]\\w*\\.)+[A-Z][\\w$]*(?=: |\\z)");
-
     private JobDescriptors() {}
-
-    record JobList(List<Job> jobs) implements OperationResponseBody {}
-
-    record JobWithHistory(Job job, List<HistoryItem> history) implements OperationResponseBody {}
-
-    /** @param due the due time of a requested run */
-    record Applied(String outcome, @Nullable Instant due) implements OperationResponseBody {}
-
-    record Failure(String outcome, List<String> problems) implements OperationResponseBody {}
 
     record Job(
             String name,
@@ -41,7 +25,7 @@ final class JobDescriptors {
             @Nullable HistoryItem last,
             @Nullable String problem) {
 
-        static Job of(JobStatus job, boolean showValues) {
+        static Job of(JobStatus job) {
             JobRecord last = job.last();
             return new Job(
                     job.name(),
@@ -53,7 +37,7 @@ final class JobDescriptors {
                     job.nextDue(),
                     job.overdue().toMillis(),
                     job.failures(),
-                    last == null ? null : HistoryItem.of(last, showValues),
+                    last == null ? null : HistoryItem.of(last),
                     job.problem());
         }
     }
@@ -91,7 +75,7 @@ final class JobDescriptors {
             boolean finished,
             String detail) {
 
-        static HistoryItem of(JobRecord record, boolean showValues) {
+        static HistoryItem of(JobRecord record) {
             return new HistoryItem(
                     record.shard(),
                     record.due(),
@@ -102,19 +86,7 @@ final class JobDescriptors {
                     record.ended(),
                     record.outcome(),
                     record.finished(),
-                    showValues || record.detail().isEmpty() ? record.detail() : maskedDetail(record));
-        }
-
-        /** Hides all text that the application may have written, because it can contain data. */
-        private static String maskedDetail(JobRecord record) {
-            return switch (record.outcome()) {
-                case MISSED, LOST, TIMED_OUT -> record.detail();
-                case SUCCEEDED, SKIPPED -> SanitizableData.SANITIZED_VALUE;
-                case FAILED, INTERRUPTED -> {
-                    Matcher type = EXCEPTION_TYPE.matcher(record.detail());
-                    yield type.lookingAt() ? type.group() : SanitizableData.SANITIZED_VALUE;
-                }
-            };
+                    record.maskedDetail());
         }
     }
 }

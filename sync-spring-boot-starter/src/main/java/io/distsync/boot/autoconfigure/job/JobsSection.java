@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
+import ch.qos.logback.classic.Level;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.job.JobDescriptors.Job;
 import io.distsync.job.JobStatus;
@@ -28,9 +29,7 @@ record JobsSection(Supplier<List<JobStatus>> status) implements StatusSection {
     @Override
     public @Nullable List<Job> describe(int limit) {
         List<JobStatus> jobs = status.get();
-        return jobs.isEmpty()
-                ? null
-                : jobs.stream().limit(limit).map(job -> Job.of(job, false)).toList();
+        return jobs.isEmpty() ? null : jobs.stream().limit(limit).map(Job::of).toList();
     }
 
     @Override

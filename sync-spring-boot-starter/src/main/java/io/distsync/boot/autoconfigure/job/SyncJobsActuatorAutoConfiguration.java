@@ -9,18 +9,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Auto-configuration for the meters, the health and the endpoint of {@link SyncJobs}. */
+/** Auto-configuration for the meters and the health of {@link SyncJobs}. */
 @AutoConfiguration(
         after = SyncJobsAutoConfiguration.class,
         afterName = {
@@ -51,34 +47,6 @@ public final class SyncJobsActuatorAutoConfiguration {
                 MeterRegistry registry, ObjectProvider<SyncJobs> jobs, TimeSource time, SyncProperties properties) {
             return new MicrometerJobMetrics(
                     registry, status(jobs), time, properties.metrics().maxTopics());
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
-    static class EndpointConfiguration {
-
-        @Configuration(proxyBeanMethods = false)
-        @ConditionalOnAvailableEndpoint(SyncJobsEndpoint.class)
-        @EnableConfigurationProperties(SyncJobsEndpointProperties.class)
-        static class AvailableConfiguration {
-
-            @Bean
-            @RegisterReflectionForBinding({
-                JobDescriptors.JobList.class,
-                JobDescriptors.JobWithHistory.class,
-                JobDescriptors.Applied.class,
-                JobDescriptors.Failure.class
-            })
-            SyncJobsEndpoint syncJobsEndpoint(SyncJobs jobs, SyncJobsEndpointProperties properties) {
-                return new SyncJobsEndpoint(jobs, properties);
-            }
-
-            @Bean
-            @ConditionalOnProperty("management.endpoint.syncjobs.access")
-            SyncJobsEndpointCommands syncJobsEndpointCommands(SyncJobs jobs) {
-                return new SyncJobsEndpointCommands(jobs);
-            }
         }
     }
 }

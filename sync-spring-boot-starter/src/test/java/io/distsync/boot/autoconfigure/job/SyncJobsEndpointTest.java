@@ -40,7 +40,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tests the endpoint over HTTP, on a node that has scheduled no job. */
+/** Tests the kind {@code jobs} of the endpoint {@code syncadmin} over HTTP, on a node that has scheduled no job. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ServerTest
 class SyncJobsEndpointTest {
@@ -66,8 +66,8 @@ class SyncJobsEndpointTest {
                         "server.port=0",
                         "server.address=127.0.0.1",
                         "sync.jobs.namespace=default",
-                        "management.endpoints.web.exposure.include=sync,syncjobs",
-                        "management.endpoint.syncjobs.access=unrestricted"));
+                        "management.endpoints.web.exposure.include=sync,syncadmin",
+                        "management.endpoint.syncadmin.access=unrestricted"));
     }
 
     ConfigurableApplicationContext run(SpringApplicationBuilder application) throws IOException {
@@ -93,22 +93,21 @@ class SyncJobsEndpointTest {
     void everyCommandReachesAJobOfAnotherNode(String name) throws Exception {
         AtomicInteger runs = new AtomicInteger();
         other.schedule(name, run -> runs.incrementAndGet());
-        assertThat(get("syncjobs", 200).at("/jobs").findValuesAsString("name")).contains(name);
+        assertThat(get("syncadmin/jobs", 200).at("/resources").findValuesAsString("name"))
+                .contains(name);
 
         command(name, "pause", 200);
-        assertThat(job(name, 200).at("/job/state").asString()).isEqualTo("PAUSED");
+        assertThat(job(name, 200).at("/details/state").asString()).isEqualTo("PAUSED");
         command(name, "resume", 200);
-        JsonNode requested = command(name, "run", 200);
+        command(name, "run", 200);
         OtherNode.awaitIdle(other.jobs);
 
         JsonNode job = job(name, 200);
         assertThat(runs).hasValue(1);
-        assertThat(job.at("/job/state").asString()).isEqualTo("WAITING");
-        assertThat(job.at("/job/local").asBoolean()).isFalse();
-        assertThat(job.at("/history/0/outcome").asString()).isEqualTo("SUCCEEDED");
-        assertThat(job.at("/history/0/node").asString()).isEqualTo("other");
-        assertThat(job.at("/history/0/due").asString())
-                .isEqualTo(requested.at("/due").asString());
+        assertThat(job.at("/details/state").asString()).isEqualTo("WAITING");
+        assertThat(job.at("/details/local").asBoolean()).isFalse();
+        assertThat(job.at("/details/runs/0/outcome").asString()).isEqualTo("SUCCEEDED");
+        assertThat(job.at("/details/runs/0/node").asString()).isEqualTo("other");
 
         other.jobs.unschedule(name);
         command(name, "delete", 200);
@@ -122,9 +121,9 @@ class SyncJobsEndpointTest {
         try {
             command("slow", "run", 200);
             await().atMost(TIMEOUT)
-                    .until(() -> !job("slow", 200).at("/job/running").isEmpty());
+                    .until(() -> job("slow", 200).at("/details/runningCount").asInt() == 1);
 
-            assertThat(job("slow", 200).at("/job/running/0/token").asString()).isNotEmpty();
+            assertThat(job("slow", 200).at("/details/runs/0/token").asString()).isNotEmpty();
             assertThat(command("slow", "delete", 409).toString()).contains("not-applied", "is running");
         } finally {
             end.countDown();
@@ -139,7 +138,7 @@ class SyncJobsEndpointTest {
         command("failing", "run", 200);
         OtherNode.awaitIdle(other.jobs);
 
-        for (String path : new String[] {"syncjobs?job=failing", "syncjobs", "sync"}) {
+        for (String path : new String[] {"syncadmin/jobs?id=failing@default", "syncadmin/jobs", "sync"}) {
             assertThat(get(path, 200).toString())
                     .contains("java.lang.IllegalStateException")
                     .doesNotContain("card 4111");
@@ -148,11 +147,9 @@ class SyncJobsEndpointTest {
 
     @Test
     void invalidRequestsNameTheProblem() throws Exception {
-        assertThat(command("nobody", "run", 404).toString()).contains("no job named 'nobody'");
-        assertThat(command("nobody", "stop", 400).toString()).contains("but is 'stop'");
-        assertThat(command("x".repeat(501), "pause", 400).toString()).contains("1 to 500 characters");
-        assertThat(post(Map.of("command", "run"), 400).toString()).contains("needs the fields job and command");
-        job("", 400);
+        assertThat(post("nobody@default", "run", "", 409).toString()).contains("no such job");
+        assertThat(post("nobody@default", "stop", "", 400).toString()).contains("no action named 'stop'");
+        assertThat(post("nobody", "run", "", 400).toString()).contains("NAME@NAMESPACE");
     }
 
     @Test
@@ -164,7 +161,7 @@ class SyncJobsEndpointTest {
 
         assertThat(command("unreached", "delete", 503).at("/outcome").asString())
                 .isEqualTo("not-applied");
-        assertThat(job("unreached", 200).at("/job/state").asString()).isEqualTo("WAITING");
+        assertThat(job("unreached", 200).at("/details/state").asString()).isEqualTo("WAITING");
     }
 
     @Test
@@ -172,30 +169,35 @@ class SyncJobsEndpointTest {
         other.schedule("half", run -> {});
         AtomicInteger commits = new AtomicInteger();
         beforeCommit = commit -> {
-            if (commits.incrementAndGet() > 1) {
+            if (commit.topic().startsWith("sync.jobs:") && commits.incrementAndGet() > 1) {
                 throw new RejectedException("the store is full");
             }
         };
 
         assertThat(command("half", "delete", 504).at("/outcome").asString()).isEqualTo("unknown");
-        assertThat(job("half", 200).at("/job/state").asString()).isEqualTo("PAUSED");
+        assertThat(job("half", 200).at("/details/state").asString()).isEqualTo("PAUSED");
     }
 
     private JsonNode job(String name, int status) throws Exception {
-        return get("syncjobs?job=" + URLEncoder.encode(name, UTF_8), status);
+        return get("syncadmin/jobs?id=" + URLEncoder.encode(name + "@default", UTF_8), status);
     }
 
     private JsonNode command(String name, String command, int status) throws Exception {
-        return post(Map.of("job", name, "command", command), status);
+        return post(
+                name + "@default",
+                command,
+                job(name, 200).at("/actions/0/expected").asString(),
+                status);
     }
 
     private JsonNode get(String path, int status) throws Exception {
         return send(request(path), status);
     }
 
-    private JsonNode post(Map<String, String> body, int status) throws Exception {
+    private JsonNode post(String id, String action, String expected, int status) throws Exception {
+        Map<String, String> body = Map.of("id", id, "action", action, "expected", expected);
         return send(
-                request("syncjobs")
+                request("syncadmin/jobs")
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(
                                 JsonMapper.shared().writeValueAsString(body))),
