@@ -95,7 +95,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
         settle(node);
         jobs.assertStale(run);
         settle(node);
-        assertThat(runs).extracting(JobRun::manual).containsExactly(false, true);
+        assertThat(runs).extracting(JobRun::isManual).containsExactly(false, true);
 
         jobs.perform(id(), "resume");
         settle(node);

@@ -5,6 +5,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicPart;
+import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -26,6 +27,8 @@ interface AdminStatements {
     Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException;
 
     Page peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
+
+    Version positionBefore(Connection connection, String topic, int changes) throws SQLException;
 
     /** Returns the first fences from the name {@code low} (inclusive). The cursor of the page is its last name. */
     FenceListing fences(Connection connection, String topic, String low, int limit) throws SQLException;

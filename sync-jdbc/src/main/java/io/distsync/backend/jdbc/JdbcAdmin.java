@@ -48,6 +48,13 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
     }
 
     @Override
+    public CompletionStage<Version> positionBefore(String topic, int changes) {
+        return read(
+                "the read of the log of topic '" + topic + "'",
+                (dialect, connection) -> dialect.admin().positionBefore(connection, settings.stored(topic), changes));
+    }
+
+    @Override
     public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
         String low = cursor == null ? "" : cursor + '\0';
         return read(

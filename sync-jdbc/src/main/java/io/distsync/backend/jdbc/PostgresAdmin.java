@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Name;
 
 /** Calls the functions for the inventory, backups and restores. */
 record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
@@ -57,6 +58,16 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 false,
                 arguments -> arguments.text(topic).selection(selection).integer(maxBytes),
                 PostgresAdmin::toPage);
+    }
+
+    @Override
+    public Version positionBefore(Connection connection, String topic, int changes) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_position_before", 2),
+                false,
+                arguments -> arguments.text(topic).integer(changes),
+                row -> row.next() ? PostgresReplies.versions(row, "version").get(0) : Version.ABSENT);
     }
 
     @Override

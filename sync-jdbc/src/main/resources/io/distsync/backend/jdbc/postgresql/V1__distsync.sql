@@ -994,6 +994,22 @@ BEGIN
         GROUP BY topic ORDER BY topic LIMIT p_limit;
 END $$;
 
+-- Returns the end of the last commit that the given number of changes follow, or else the start of the log.
+CREATE FUNCTION sync_position_before(p_topic text, p_changes integer) RETURNS TABLE (version bigint[])
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable boolean := sync_require_primary() AND sync_require_complete();
+    head     sync_topic;
+BEGIN
+    SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF head.revision > 0 THEN
+        SELECT ARRAY[l.epoch, l.revision, l.link] INTO version FROM sync_log l
+        WHERE l.topic = p_topic AND l.revision <= head.revision - p_changes ORDER BY l.revision DESC LIMIT 1;
+        version := coalesce(version, ARRAY[head.base_epoch, head.base_revision, head.base_link]);
+        RETURN NEXT;
+    END IF;
+END $$;
+
 -- Returns no row for a topic without a change or a fence. The size is extrapolated from 32 entries and 32 commits.
 CREATE FUNCTION sync_describe(p_topic text)
 RETURNS TABLE (
@@ -1202,7 +1218,7 @@ BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
         'sync_commit_update', 'sync_heartbeat', 'sync_sweep', 'sync_initialize',
-        'sync_list_topics', 'sync_describe', 'sync_peek', 'sync_list_fences', 'sync_load', 'sync_raise_epoch',
+        'sync_list_topics', 'sync_describe', 'sync_position_before', 'sync_peek', 'sync_list_fences', 'sync_load', 'sync_raise_epoch',
         'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
@@ -1210,7 +1226,7 @@ BEGIN
     END LOOP;
     -- A reader that waits for a table gives up before PostgreSQL looks for a deadlock, which could end a restore.
     FOREACH v_name IN ARRAY ARRAY[
-        'sync_read', 'sync_history', 'sync_heartbeat', 'sync_list_topics', 'sync_describe', 'sync_peek', 'sync_list_fences']
+        'sync_read', 'sync_history', 'sync_heartbeat', 'sync_list_topics', 'sync_describe', 'sync_position_before', 'sync_peek', 'sync_list_fences']
     LOOP
         EXECUTE format('ALTER FUNCTION %I.%I SET lock_timeout = 500', current_schema(), v_name);
     END LOOP;
