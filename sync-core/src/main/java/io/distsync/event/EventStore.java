@@ -104,7 +104,7 @@ public final class EventStore<E> implements AutoCloseable {
             SyncService service, SyncElections elections, Iterable<? extends EventStore<?>> local) {
         return new ProjectionInventory(
                 service,
-                null,
+                elections.inventory(),
                 () -> StreamSupport.stream(local.spliterator(), false)
                         .<EventStore<?>>map(store -> store)
                         .filter(store -> store.log.service() == service)
