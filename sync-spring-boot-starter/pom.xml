@@ -137,6 +137,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-web</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>
       <optional>true</optional>
@@ -272,10 +277,10 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Its User is a cached value that callers modify. -->
+    <!-- For the tests of the console. SecurityOnRequest keeps it from securing the applications of other tests. -->
     <dependency>
-      <groupId>org.springframework.security</groupId>
-      <artifactId>spring-security-core</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-security</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- For applications that use Caffeine themselves. -->
@@ -423,7 +428,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- Copies WebFlux for ReactiveJobsEndpointTest. -->
+                <!-- Copies WebFlux for the tests of the endpoints. -->
                 <id>webflux</id>
                 <phase>generate-test-resources</phase>
                 <goals>

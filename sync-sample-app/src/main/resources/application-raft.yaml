@@ -14,7 +14,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, info, metrics, prometheus, sync, syncconfig, syncraft
+        include: health, info, metrics, prometheus, sync, syncconfig, syncadmin, syncbackup, syncconsole, syncraft
   endpoint:
     health:
       group:

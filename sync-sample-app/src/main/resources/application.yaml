@@ -86,7 +86,8 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, info, metrics, prometheus, sync, syncconfig
+        # The sample has no login, so these endpoints only read, and hide all values. The profile "operator" opens them.
+        include: health, info, metrics, prometheus, sync, syncconfig, syncadmin, syncbackup, syncconsole
   endpoint:
     health:
       show-components: always

@@ -1,0 +1,34 @@
+package io.distsync.boot.autoconfigure.console;
+
+import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the filter for the {@link ConsoleHeaders} to the web server that serves the {@link SyncConsoleEndpoint}. */
+@ManagementContextConfiguration(proxyBeanMethods = false)
+class ConsoleFilterConfiguration {
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+    @ConditionalOnBean(SyncConsoleEndpoint.class)
+    static class ServletConfiguration {
+
+        @Bean
+        ServletConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console) {
+            return new ServletConsoleFilter(console.paths());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    @ConditionalOnBean(SyncConsoleEndpoint.class)
+    static class ReactiveConfiguration {
+
+        @Bean
+        ReactiveConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console) {
+            return new ReactiveConsoleFilter(console.paths());
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.distsync.boot.autoconfigure.console;
+
+import io.distsync.SyncService;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ImportRuntimeHints;
+
+/** Auto-configuration for the Actuator endpoint {@code syncconsole}. */
+@AutoConfiguration(after = SyncAutoConfiguration.class)
+@ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+@ConditionalOnWebApplication
+@ConditionalOnBean(SyncService.class)
+@ImportRuntimeHints(PageFiles.class)
+public final class SyncConsoleAutoConfiguration {
+
+    @Bean
+    @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
+    SyncConsoleEndpoint syncConsoleEndpoint(ObjectProvider<PathMappedEndpoints> endpoints) {
+        return new SyncConsoleEndpoint(new ConsolePaths(endpoints::getObject));
+    }
+}

@@ -1,0 +1,66 @@
+// Offers the actions of a resource. A confirmation keeps the offer with which it opened, so a live update cannot redirect it to
+// the successor of the holder or version that the operator saw.
+
+import { send } from './api.js';
+import { confirm, field } from './dialog.js';
+import { h } from './dom.js';
+import { label, shorten } from './format.js';
+import { compact, indent, syntaxError } from './json.js';
+import { facts } from './values.js';
+import { notice } from './widgets.js';
+
+/** `part` is the holder, entry or other part that the offer concerns, if any. */
+export function actionButton(kind, resource, offer, part) {
+  return h('button', {
+    type: 'button',
+    key: `${offer.name} ${offer.target}`,
+    'data-action': offer.name,
+    'aria-label': `${label(offer.name)} ${part?.owner ?? (offer.target || resource.name)}`,
+    onclick: () => ask(kind, resource, offer, part),
+  }, label(offer.name));
+}
+
+function ask(kind, resource, offer, part) {
+  const verb = label(offer.name);
+  const editor = offer.arguments.includes('value') ? valueEditor(part?.value) : null;
+  const owner = part?.owner ?? (offer.name === 'step-down' ? resource.details.leader?.owner : null);
+  confirm({
+    title: `${verb}: ${shorten(resource.name, 80)}`,
+    verb: editor ? 'Save' : verb,
+    done: `${verb}: ${shorten(resource.name, 80)}`,
+    content: [
+      facts({ owner, target: owner ? null : offer.target, expected: offer.expected }),
+      offer.warning && notice('warn', '', offer.warning),
+      offer.arguments.map((name) => (name === 'value' ? editor.view : field(label(name), h('input', { name, required: true })))),
+    ],
+    submit: (fields) => {
+      const problem = editor?.problem(fields.value);
+      if (problem) return { outcome: 'not-applied', problems: [problem] };
+      return send(['syncadmin', kind], {
+        ...fields,
+        ...(editor && { value: editor.toStored(fields.value) }),
+        id: resource.id,
+        action: offer.name,
+        target: offer.target,
+        expected: offer.expected,
+      });
+    },
+  });
+}
+
+/** Edits the value as text, so that every digit of a number survives. `stored` is undefined if the value is hidden. */
+function valueEditor(stored) {
+  const isJson = stored !== undefined && !syntaxError(stored);
+  const text = isJson ? indent(stored) : stored;
+  return {
+    view: [
+      stored === undefined && notice('idle', 'The current value is hidden.', 'Your text replaces the whole value.'),
+      field('Value', h('textarea', {
+        name: 'value', value: text, required: true, autofocus: true, spellcheck: 'false', autocapitalize: 'none',
+        rows: Math.min(14, Math.max(4, (text ?? '').split('\n').length)),
+      })),
+    ],
+    problem: (edited) => isJson && syntaxError(edited) && `The value is not valid JSON: ${syntaxError(edited)}`,
+    toStored: (edited) => (isJson ? compact(edited) : edited),
+  };
+}

@@ -1,0 +1,61 @@
+// Shows the difference that a change of the configuration would make, and writes the same request after a confirmation.
+
+import { send } from './api.js';
+import { MASK } from './config-draft.js';
+import { closeDialog, confirm, describeFailure, openDialog } from './dialog.js';
+import { h } from './dom.js';
+import { button, notice, sentence } from './widgets.js';
+
+export async function review(title, profile, request, onApplied = () => {}) {
+  const preview = maskProblem(request) ?? await write(profile, { ...request, dryRun: true });
+  if (preview.outcome !== 'dry-run') {
+    // A dry run stores nothing, even if its response is lost.
+    const failure = describeFailure({ problems: [], ...preview, outcome: 'not-applied' });
+    openDialog(title, () => h('div.stack', {}, notice(...failure), h('div.controls', {}, button('Close', closeDialog))));
+    return;
+  }
+  confirm({
+    title,
+    verb: 'Write',
+    done: `${title}, profile ${profile}.`,
+    content: [
+      h('p', {}, `The profile ${profile} is at version ${request.expectedVersion}. Running nodes receive this difference:`),
+      difference(preview.difference),
+      warnings(preview),
+    ],
+    submit: async ({ reason, actor }) => {
+      const result = await write(profile, { ...request, reason, author: actor });
+      if (result.outcome === 'applied') onApplied();
+      return result;
+    },
+  });
+}
+
+function maskProblem({ set = {} }) {
+  const key = Object.keys(set).find((name) => set[name].trim() === MASK);
+  return key === undefined ? null : { problems: [`The value of ${key} is the mask ${MASK}. Enter the real value, or undo the change.`] };
+}
+
+async function write(profile, request) {
+  const result = await send(['syncconfig', profile], request);
+  if (result.body?.outcome !== 'conflict') return result;
+  return { ...result, problems: [`Someone else has written version ${result.body.document.version}. Close this dialog and review again.`] };
+}
+
+function difference({ added, replaced, removed }) {
+  const line = (tag, sign, key, value) => h(tag, {}, `${sign} ${key} = ${value}`);
+  const lines = [
+    ...Object.entries(replaced).map(([key, { from, to }]) => [line('del', '−', key, from), line('ins', '+', key, to)]),
+    ...Object.entries(added).map(([key, value]) => line('ins', '+', key, value)),
+    ...Object.entries(removed).map(([key, value]) => line('del', '−', key, value)),
+  ];
+  return lines.length === 0 ? notice('idle', 'No value changes.') : h('div.difference', {}, lines);
+}
+
+function warnings({ overridden, unbound, warnings: others }) {
+  return [
+    overridden.length > 0 && notice('warn', 'Another source overrides these keys on this node:', overridden.join(', ')),
+    unbound.length > 0 && notice('warn', 'Nothing on this node reads these keys. Check their spelling:', unbound.join(', ')),
+    others.map((text) => notice('warn', 'Warning.', sentence(text))),
+  ];
+}

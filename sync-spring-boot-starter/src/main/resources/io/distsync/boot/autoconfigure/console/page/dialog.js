@@ -1,0 +1,105 @@
+// The modal dialog, and the confirmation that every change passes through.
+
+import { session } from './api.js';
+import { h, onRedraw, redraw, render } from './dom.js';
+import { button, notice, sentence, signIn } from './widgets.js';
+
+const MESSAGE_MILLIS = 8_000;
+const MAX_TEXT_LENGTH = 500;
+
+const element = document.getElementById('dialog');
+const messages = new Set();
+let view = null;
+let lastActor = '';
+
+onRedraw(() => {
+  render(element, view?.());
+  render(document.getElementById('messages'), [...messages].map((message) =>
+    h('div.message', {}, message, button('Dismiss', () => dismiss(message)))));
+});
+
+element.addEventListener('close', () => {
+  if (!element.open) view = null;
+  redraw();
+});
+
+export function openDialog(title, content) {
+  render(element, null); // A new dialog must not inherit the fields of the previous one.
+  view = () => [h('h2', { id: 'dialog-title' }, title), content()];
+  redraw();
+  element.showModal();
+}
+
+export function closeDialog() {
+  element.close();
+}
+
+export function isDialogOpen() {
+  return element.open;
+}
+
+/** Reports the result of a change. Only good news disappears by itself. */
+export function announce(level, title, ...content) {
+  const message = notice(level, title, ...content);
+  messages.add(message);
+  if (level === 'good') setTimeout(() => dismiss(message), MESSAGE_MILLIS);
+  redraw();
+}
+
+function dismiss(message) {
+  messages.delete(message);
+  redraw();
+}
+
+export function field(text, control) {
+  return h('label.field', { key: text }, h('span', {}, text), control);
+}
+
+/** Returns the level, title and content of the notice for a change that has not certainly been applied. */
+export function describeFailure({ outcome, status, problems }) {
+  const reasons = problems.map(sentence).join(' ');
+  if (outcome === 'unknown') {
+    return ['warn', 'Outcome unknown.', 'The change may have been applied. ', reasons, ' Check the current state before you repeat it.'];
+  }
+  return ['bad', 'Not applied.', reasons, ' ', status === 401 && [signIn(), ', and confirm again.']];
+}
+
+/**
+ * Asks for a confirmation and a reason. `submit(fields)` receives the form's fields, `reason` and `actor`, and returns the result
+ * of `send`. After an unknown outcome, the dialog offers no second attempt.
+ */
+export function confirm({ title, verb, content, submit, done }) {
+  let isSending = false;
+  let failure = null;
+  const onsubmit = async (event) => {
+    event.preventDefault();
+    if (isSending || failure?.outcome === 'unknown') return;
+    const form = event.target;
+    const fields = Object.fromEntries([...form.elements].filter(({ name }) => name).map(({ name, value }) => [name, value]));
+    lastActor = fields.actor ?? '';
+    [isSending, failure] = [true, null];
+    redraw();
+    const result = await submit(fields);
+    isSending = false;
+    if (result.outcome === 'applied') {
+      if (form.isConnected) closeDialog();
+      if (done) announce('good', 'Applied.', done);
+    } else if (form.isConnected) {
+      failure = result;
+    } else {
+      announce(...describeFailure(result), ` (${title})`);
+    }
+    dispatchEvent(new Event('changed'));
+  };
+  const text = (name, more) => h('input', { name, required: true, maxlength: MAX_TEXT_LENGTH, autocomplete: 'off', ...more });
+  const actor = lastActor;
+  openDialog(title, () => h('form.stack', { onsubmit },
+    content,
+    field('Reason', text('reason', { autofocus: true })),
+    !session.user && field('Your name (optional)', text('actor', { required: false, value: actor })),
+    h('div.outcome', { role: 'alert' }, failure && notice(...describeFailure(failure))),
+    h('div.controls', {},
+      h('button', { type: 'button', onclick: closeDialog }, failure || isSending ? 'Close' : 'Cancel'),
+      failure?.outcome !== 'unknown'
+        && h('button.primary', { type: 'submit', 'aria-disabled': String(isSending) }, isSending ? 'Sending…' : verb))));
+}

@@ -1,0 +1,96 @@
+// The presentation of the known kinds, in the order of the navigation. Any other kind gets the defaults of `kindOf`.
+//
+// `columns` names the details that a list shows. `picture(resource)` draws the page of one resource, and replaces the details in
+// `drawn`. `cells` overrides the cells of columns. `partActions` names the actions that belong to a part even if its key is empty.
+
+import { h } from './dom.js';
+import { label } from './format.js';
+import { lagChart } from './lag.js';
+import { queue } from './queue.js';
+import { shardBar, shardMap } from './shards.js';
+import { timeline } from './timeline.js';
+import { show, verbatim } from './values.js';
+
+const MAX_LISTED_HOLDERS = 3;
+
+const holderNames = ({ holders = [] }) => [
+  show('owner', holders.slice(0, MAX_LISTED_HOLDERS).map((holder) => holder.owner)),
+  holders.length > MAX_LISTED_HOLDERS && h('span.hint', {}, 'and more'),
+];
+const versionsOf = ({ configVersions = {} }) =>
+  Object.entries(configVersions).map(([profile, version]) => h('div', {}, verbatim(profile), ` ${version}`));
+
+const KINDS = new Map(Object.entries({
+  nodes: {
+    about: 'The running nodes that expose the endpoint syncadmin.',
+    columns: ['application', 'host', 'release', 'configVersions', 'since'],
+    cells: { configVersions: versionsOf },
+  },
+  raft: {
+    title: 'Raft members',
+    about: 'The members of the Raft cluster.',
+    columns: ['role', 'state', 'address', 'lag'],
+  },
+  locks: {
+    about: 'The locks that have a holder or a waiter.',
+    columns: ['holders', 'since', 'waiterCount'],
+    cells: { holders: holderNames, since: ({ holders }) => show('since', holders?.[0]?.since) },
+    picture: ({ details }) => queue('Holder', details.holders, details.waiters, details.waiterCount),
+  },
+  semaphores: {
+    about: 'The semaphores that have a holder or a waiter.',
+    columns: ['holders', 'permits', 'waiterCount'],
+    cells: { holders: holderNames },
+    picture: ({ details }) => queue('Holders', details.holders, details.waiters, details.waiterCount),
+  },
+  elections: {
+    about: 'The elections that have a candidate.',
+    columns: ['leader', 'since', 'candidateCount'],
+    cells: { leader: ({ leader }) => show('owner', leader?.owner), since: ({ leader }) => show('since', leader?.since) },
+  },
+  instances: {
+    about: 'The registered services and their instances.',
+    columns: ['upCount', 'instanceCount'],
+  },
+  shards: {
+    about: 'The groups of shards and their owners.',
+    columns: ['shardCount', 'unowned', 'members'],
+    cells: { members: shardBar },
+    picture: shardMap,
+    drawn: ['owners'],
+  },
+  jobs: {
+    about: 'The scheduled jobs of all namespaces.',
+    columns: ['state', 'schedule', 'lastOutcome', 'nextDue'],
+    picture: timeline,
+  },
+  projections: {
+    about: 'The projections and event handlers.',
+    columns: ['state', 'type', 'store', 'owner', 'lagEvents'],
+    picture: lagChart,
+  },
+  caches: {
+    about: 'The caches. The statistics are those of this node.',
+  },
+  topics: {
+    about: 'The topics of the store, with those of the recipes.',
+    columns: ['entries', 'bytes', 'head', 'owner'],
+    partActions: ['edit', 'delete'],
+  },
+  audit: {
+    title: 'Audit trail',
+    about: 'The latest actions of operators, newest first.',
+    columns: ['outcome', 'at', 'actor', 'kind', 'reason'],
+  },
+}));
+
+export function kindOf(name) {
+  return { title: label(name), cells: {}, drawn: [], partActions: [], ...KINDS.get(name) };
+}
+
+/** Unknown kinds precede the audit trail. */
+export function inDisplayOrder(names) {
+  const known = [...KINDS.keys()];
+  const rank = (name) => (KINDS.has(name) ? known.indexOf(name) : known.length - 1.5);
+  return [...names].sort((one, other) => rank(one) - rank(other));
+}

@@ -1,0 +1,78 @@
+// Starts the console: chooses the screen for the URL, keeps its data current, and draws it inside the frame.
+//
+// A screen is a function from a route to an object with a `title`, the `readings()` that it needs, and a `view()`.
+
+import { isExposed } from './api.js';
+import { backupScreen } from './backup.js';
+import { configScreen } from './config.js';
+import { onRedraw, redraw, render } from './dom.js';
+import { frame } from './frame.js';
+import { listScreen } from './list.js';
+import { Poller } from './live.js';
+import { status } from './node.js';
+import { overviewScreen } from './overview.js';
+import { resourceScreen } from './resource.js';
+import { currentRoute, onNavigation } from './route.js';
+import { searchScreen } from './search.js';
+import { empty, heading, notExposed } from './widgets.js';
+
+const statusPoller = new Poller(() => [status]);
+let route = currentRoute();
+let screen = null;
+let poller = null;
+let kindsOfScreen;
+
+function chooseScreen() {
+  const plain = (title, content) => ({ title, readings: () => [], view: () => [heading(title), content] });
+  if (route.page === 'config') return configScreen(route);
+  if (route.page === 'backup') return backupScreen(route);
+  if (!isExposed('syncadmin')) return plain('Inventory', notExposed('syncadmin'));
+  if (route.page === 'search') return searchScreen(route);
+  if (route.kind === undefined) return overviewScreen(route);
+  if (!status.value.kinds.includes(route.kind)) return plain('Not found', empty(`This node has no kind named “${route.kind}”.`));
+  return route.id === undefined ? listScreen(route) : resourceScreen(route);
+}
+
+function openScreen() {
+  poller?.stop();
+  kindsOfScreen = String(status.value.kinds);
+  const opened = chooseScreen();
+  screen = opened;
+  poller = new Poller(() => opened.readings());
+  poller.refresh();
+}
+
+function refresh() {
+  statusPoller.refresh();
+  poller?.refresh();
+  redraw();
+}
+
+function togglePause() {
+  Poller.isPaused = !Poller.isPaused;
+  if (Poller.isPaused) redraw();
+  else refresh();
+}
+
+onRedraw(() => {
+  if (status.value && String(status.value.kinds) !== kindsOfScreen) openScreen();
+  document.title = [screen?.title, 'distsync console'].filter(Boolean).join(' · ');
+  render(document.getElementById('app'), frame({ route, screen, pollers: [statusPoller, poller].filter(Boolean), togglePause }));
+});
+
+onNavigation(({ isNewScreen }) => {
+  route = currentRoute();
+  if (status.value) openScreen();
+  if (isNewScreen) document.activeElement.blur();
+  redraw();
+  if (isNewScreen) {
+    document.querySelector('nav.sections [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+    document.querySelector('main').focus();
+    scrollTo(0, 0);
+  }
+});
+
+addEventListener('changed', refresh);
+document.addEventListener('visibilitychange', () => document.hidden || Poller.isPaused || refresh());
+setInterval(() => document.hidden || redraw(), 1_000); // Ages and the mark for stale data depend on the time.
+refresh();

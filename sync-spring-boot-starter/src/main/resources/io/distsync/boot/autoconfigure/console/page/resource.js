@@ -1,0 +1,110 @@
+// One resource: its problems, picture, facts, parts and actions.
+
+import { actionButton } from './actions.js';
+import { h } from './dom.js';
+import { label, number } from './format.js';
+import { kindOf } from './kinds.js';
+import { status } from './node.js';
+import { partsOf } from './paging.js';
+import { href } from './route.js';
+import { facts, isRecord, show } from './values.js';
+import { card, empty, filterBox, heading, notice, pager, sentence, settingNotice, table, whenRead } from './widgets.js';
+
+const STEP = { items: 50, requests: 8 };
+
+export function resourceScreen(route) {
+  const listing = partsOf(route.kind, route.id, route.filter, STEP);
+  const { title } = kindOf(route.kind);
+  return {
+    title: `${route.id} · ${title}`,
+    readings: () => [listing],
+    view: () => [
+      h('a.back', { href: href({ kind: route.kind }) }, `← ${title}`),
+      whenRead(listing, ({ pages }) => (pages.includes(null) ? absent(route) : present(route, listing))),
+    ],
+  };
+}
+
+function absent({ id }) {
+  return [heading(id), card('', empty('This resource does not exist at the moment. It appears here if it returns.'))];
+}
+
+/** Joins the pages. Like an item, an offer comes from the last page that has it, so that both describe the same version. */
+function merge({ pages, items }) {
+  const [first] = pages;
+  const offers = new Map(pages.flatMap((page) => page.actions).map((offer) => [`${offer.name} ${offer.target}`, offer]));
+  const { next, ...details } = first.details;
+  return {
+    ...first,
+    details: details.items ? { ...details, items } : details,
+    problems: [...new Set(pages.flatMap((page) => page.problems))],
+    actions: [...offers.values()],
+  };
+}
+
+function present(route, listing) {
+  const kind = kindOf(route.kind);
+  const resource = merge(listing.value);
+  const details = Object.entries(resource.details).filter(([key]) => !kind.drawn.includes(key));
+  const isParts = ([key, value]) => key === 'items' || (Array.isArray(value) && value.some(isRecord));
+  const offersByTarget = groupByTarget(resource.actions.filter((offer) => offer.target !== '' || kind.partActions.includes(offer.name)));
+  const placed = new Set();
+  const buttonsOf = (part) => (offersByTarget.get(idOf(part)) ?? []).filter((offer) => !placed.has(offer)).map((offer) => {
+    placed.add(offer);
+    return actionButton(route.kind, resource, offer, part);
+  });
+  const parts = details.filter(isParts).sort(([one], [other]) => (other === 'items') - (one === 'items')).map(([key, rows]) =>
+    (key === 'items' ? entries(route, listing, buttonsOf) : partCard(key, rows, resource.details, buttonsOf)));
+  return [
+    heading(resource.name, null, resource.actions.filter((offer) => !placed.has(offer)).map((offer) => actionButton(route.kind, resource, offer))),
+    resource.problems.map((text) => notice('bad', sentence(text))),
+    kind.picture?.(resource, listing.time),
+    card('', facts(Object.fromEntries(details.filter((detail) => !isParts(detail))))),
+    parts,
+    !status.value.actionsAllowed && route.kind !== 'audit'
+      && settingNotice('Actions are off.', 'management.endpoint.syncadmin.access=unrestricted', 'Secure the endpoint first.'),
+  ];
+}
+
+function groupByTarget(offers) {
+  const groups = new Map();
+  offers.forEach((offer) => groups.set(offer.target, [...groups.get(offer.target) ?? [], offer]));
+  return groups;
+}
+
+function idOf(part) {
+  return part.key ?? part.id;
+}
+
+/** The key of a holder is only the target of its actions, and the operator knows a holder by its owner. */
+function partTable(rows, buttonsOf) {
+  const keys = [...new Set(rows.flatMap(Object.keys))].filter((key, index, all) => key !== 'key' || !all.includes('owner'));
+  const cellOf = (key, row) => (key === 'key' && row.key === '' ? h('span.hint', {}, '(state)') : show(key, row[key]));
+  return table([
+    ...keys.map((key) => ({ title: label(key), role: key === 'value' && 'wide', cell: (row) => cellOf(key, row) })),
+    { title: 'Actions', role: 'actions', cell: buttonsOf },
+  ], rows, (row) => idOf(row) ?? row.started ?? '');
+}
+
+/** A list of parts is bounded, and a count such as `waiterCount` beside it has the total. */
+function partCard(key, rows, details, buttonsOf) {
+  const total = details[`${key.replace(/s$/, '')}Count`];
+  const isLog = key === 'changes';
+  return card(label(key),
+    partTable(rows.filter(isRecord), isLog ? () => null : buttonsOf),
+    total > rows.length && h('p.pager', {}, `${number(rows.length)} of ${number(total)} are shown.`));
+}
+
+function entries(route, listing, buttonsOf) {
+  const { items, next, pages: [{ details }] } = listing.value;
+  const hiddenValues = details.owner
+    ? notice('idle', 'This topic belongs to a recipe.', 'Its values are hidden, and only the actions of the recipe change it.')
+    : !status.value.valuesShown && settingNotice('Values are hidden.', 'management.endpoint.syncadmin.show-values=when-authorized',
+      'If the endpoint has roles, your account needs one of them.');
+  return card('Entries',
+    h('div.toolbar', {}, hiddenValues, filterBox(route, 'Filter by key')),
+    items.length > 0
+      ? partTable(items, buttonsOf)
+      : next === null && empty(route.filter ? 'No key contains this text.' : 'There are no entries.'),
+    pager(listing));
+}

@@ -1,0 +1,96 @@
+// The building blocks of the screens.
+
+import { h } from './dom.js';
+import { count, relativeTime, now } from './format.js';
+import { refine } from './route.js';
+
+const FILTER_DELAY_MILLIS = 300;
+
+/** A status. The level is `good`, `warn`, `bad` or `idle`. The text carries the meaning, and the colour only supports it. */
+export function pill(level, text) {
+  return h('span.pill', { 'data-level': level }, text);
+}
+
+export function notice(level, title, ...content) {
+  return h('div.notice', { key: title, 'data-level': level }, h('strong', {}, title), ' ', content);
+}
+
+/** A notice that names the property that turns a feature on. */
+export function settingNotice(title, property, ...more) {
+  return notice('idle', title, 'Set ', h('code', {}, property), '. ', more);
+}
+
+export function notExposed(endpoint, ...more) {
+  return notice('warn', `The endpoint ${endpoint} is not exposed.`,
+    `Add ${endpoint} to `, h('code', {}, 'management.endpoints.web.exposure.include'), '. ', more);
+}
+
+export function heading(title, subtitle, ...controls) {
+  return h('div.heading', {},
+    h('div', {}, h('h1', {}, title), subtitle && h('p.hint', {}, subtitle)),
+    h('div.controls', {}, controls));
+}
+
+export function card(title, ...content) {
+  return h('section.card', { key: title }, title && h('h2', {}, title), content);
+}
+
+export function empty(...content) {
+  return h('p.empty', {}, content);
+}
+
+export function button(text, onclick, attributes = {}) {
+  return h('button', { type: 'button', key: text, onclick, ...attributes }, text);
+}
+
+/** A table that becomes a list of cards on a phone. A column has a `title` and a `cell(row)`. A column without content is omitted. */
+export function table(columns, rows, keyOf) {
+  const hasContent = (cell) => [cell].flat(Infinity).some((part) => part || part === 0);
+  const filled = columns.map((column) => ({ ...column, cells: rows.map(column.cell) })).filter(({ cells }) => cells.some(hasContent));
+  return h('div.table', {}, h('table', {},
+    h('thead', {}, h('tr', {}, filled.map(({ title, role }) => h('th', { key: title, scope: 'col', 'data-role': role }, title)))),
+    h('tbody', {}, rows.map((row, index) => h('tr', { key: keyOf(row) }, filled.map(({ title, role, cells }) =>
+      h('td', { key: title, 'data-label': title, 'data-role': role }, hasContent(cells[index]) && h('div', {}, cells[index]))))))));
+}
+
+let filterTimer;
+
+export function filterBox(route, text) {
+  const oninput = ({ target }) => {
+    clearTimeout(filterTimer);
+    filterTimer = setTimeout(() => target.isConnected && refine({ filter: target.value }), FILTER_DELAY_MILLIS);
+  };
+  return h('input', {
+    id: 'filter', type: 'search', 'aria-label': text, placeholder: text, value: route.filter, oninput,
+    maxlength: 1024, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false',
+  });
+}
+
+/** Says how much of a list has been read, and offers to continue. */
+export function pager(listing, noun = 'result') {
+  const { items, next } = listing.value;
+  if (next === null) return items.length > 0 && h('p.pager', {}, `${count(items.length, noun)}. The list is complete.`);
+  return h('p.pager', {}, `${count(items.length, noun)} so far. The store has not been read to its end. `,
+    h('button', { type: 'button', onclick: () => listing.extend() }, listing.isExtending ? 'Reading…' : 'Read more'));
+}
+
+export function signIn() {
+  return h('a', { href: location.href, target: '_blank' }, 'Sign in again in a new tab');
+}
+
+/** Shows a reading: a placeholder before its first value, and its failure above an older value. */
+export function whenRead(reading, view) {
+  const { value, failure, time } = reading;
+  const age = time && `The data below is from ${relativeTime(now() - (Date.now() - time))}.`;
+  return [
+    failure && failure.status !== 401 && notice('bad', 'Reading failed.', sentence(failure.message), ' ', age),
+    value === undefined
+      ? !failure && empty('Reading…')
+      : h('div.stack', { 'data-stale': Boolean(failure) }, view(value)),
+  ];
+}
+
+/** The messages of the endpoints are those of exceptions, which have no capital letter and no full stop. */
+export function sentence(text) {
+  return text.replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/[^.?!]$/, '$&.');
+}
