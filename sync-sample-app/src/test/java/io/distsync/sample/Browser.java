@@ -86,6 +86,21 @@ public final class Browser implements AutoCloseable {
         return driver.getWindowHandle();
     }
 
+    /** Opens any page in the current tab. */
+    public void visit(String url) {
+        driver.get(url);
+    }
+
+    /** Sends keys to the element that has the focus. */
+    public void press(CharSequence... keys) {
+        driver.switchTo().activeElement().sendKeys(keys);
+    }
+
+    /** Sends a command of the Chrome DevTools Protocol. */
+    public Map<String, Object> devTools(String command, Map<String, Object> parameters) {
+        return driver.executeCdpCommand(command, parameters);
+    }
+
     public void show(String tab) {
         driver.switchTo().window(tab);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
@@ -25,8 +26,13 @@ final class ConsolePaths {
     /** The endpoints are resolved late, because the console is one of them. */
     private final SingletonSupplier<PathMappedEndpoints> endpoints;
 
+    /** The path of the page without a trailing slash. It is absent if an endpoint filter has removed the console. */
+    private final SingletonSupplier<Optional<String>> page;
+
     ConsolePaths(Supplier<PathMappedEndpoints> endpoints) {
         this.endpoints = SingletonSupplier.of(endpoints);
+        this.page = SingletonSupplier.of(() -> Optional.ofNullable(endpoints.get().getPath(CONSOLE))
+                .map(path -> StringUtils.trimTrailingCharacter(path, '/')));
     }
 
     /** Returns the directory of the files, relative to the page. */
@@ -60,11 +66,9 @@ final class ConsolePaths {
 
     /** Returns whether a path within the application is the page or one of its files. */
     boolean contains(String path) {
-        if (endpoints.obtain().getEndpoint(CONSOLE) == null) {
-            return false;
-        }
-        String page = page();
-        return path.startsWith(page) && (path.length() == page.length() || path.lastIndexOf('/') == page.length());
+        return page.obtain()
+                .filter(root -> path.equals(root) || (path.startsWith(root) && path.lastIndexOf('/') == root.length()))
+                .isPresent();
     }
 
     boolean isSession(String path) {
@@ -72,8 +76,7 @@ final class ConsolePaths {
     }
 
     private String page() {
-        return StringUtils.trimTrailingCharacter(
-                requireNonNull(endpoints.obtain().getPath(CONSOLE)), '/');
+        return page.obtain().orElseThrow();
     }
 
     private static String[] segments(String path) {

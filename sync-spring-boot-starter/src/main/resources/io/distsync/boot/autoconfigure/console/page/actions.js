@@ -2,12 +2,14 @@
 // the successor of the holder or version that the operator saw.
 
 import { send } from './api.js';
-import { confirm, field } from './dialog.js';
+import { confirm } from './dialog.js';
 import { h } from './dom.js';
 import { label, shorten } from './format.js';
 import { compact, indent, syntaxError } from './json.js';
 import { facts } from './values.js';
-import { notice } from './widgets.js';
+import { field, notice } from './widgets.js';
+
+const DESTRUCTIVE = /^(release|delete|remove|clear|skip|step-down|out-of-service)$|loss$/;
 
 /** `part` is the holder, entry or other part that the offer concerns, if any. */
 export function actionButton(kind, resource, offer, part) {
@@ -23,10 +25,11 @@ export function actionButton(kind, resource, offer, part) {
 function ask(kind, resource, offer, part) {
   const verb = label(offer.name);
   const editor = offer.arguments.includes('value') ? valueEditor(part?.value) : null;
-  const owner = part?.owner ?? (offer.name === 'step-down' ? resource.details.leader?.owner : null);
+  const owner = part?.owner ?? resource.details.leader?.owner;
   confirm({
     title: `${verb}: ${shorten(resource.name, 80)}`,
     verb: editor ? 'Save' : verb,
+    isDestructive: DESTRUCTIVE.test(offer.name),
     done: `${verb}: ${shorten(resource.name, 80)}`,
     content: [
       facts({ owner, target: owner ? null : offer.target, expected: offer.expected }),

@@ -4,13 +4,15 @@ import { setServerTime } from './format.js';
 import { parse } from './json.js';
 
 const TIMEOUT_MILLIS = 60_000;
-const SESSION_URL = new URL('session', import.meta.url);
+
+/** The URL of the page may contain a password, which `fetch` refuses. */
+const SESSION_URL = Object.assign(new URL('session', import.meta.url), { username: '', password: '' });
 
 /** The user, the exposed and the writable endpoints, and the CSRF token. It has no endpoints before the first response. */
 export const session = { user: '', endpoints: null, writable: [], csrf: null };
 
 /** The reason why a request failed. A status of 0 means that no response arrived, and 401 that the user must sign in. */
-export class Failure extends Error {
+class Failure extends Error {
   constructor(status, body) {
     const problems = body?.problems ?? [explain(status)];
     super(problems.join(' '));
@@ -62,7 +64,7 @@ export function isExposed(endpoint) {
 }
 
 function urlOf([endpoint, ...segments], query = {}) {
-  const url = new URL([session.endpoints[endpoint], ...segments.map(encodeURIComponent)].join('/'), import.meta.url);
+  const url = new URL([session.endpoints[endpoint], ...segments.map(encodeURIComponent)].join('/'), SESSION_URL);
   url.search = Object.entries(query)
     .filter(([, value]) => value !== null && value !== undefined)
     .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)

@@ -3,14 +3,13 @@
 import { get, isExposed, session } from './api.js';
 import { draftOf, MASK } from './config-draft.js';
 import { review } from './config-review.js';
-import { field } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { count, label } from './format.js';
 import { Reading } from './live.js';
 import { go, href } from './route.js';
 import { facts, show, time, verbatim } from './values.js';
 import {
-  button, card, empty, filterBox, heading, notExposed, notice, pill, sentence, settingNotice, table, whenRead,
+  button, card, empty, field, filterBox, heading, notExposed, notice, pill, sentence, settingNotice, table, whenRead,
 } from './widgets.js';
 
 const TITLE = 'Configuration';

@@ -2,7 +2,7 @@
 
 import { session } from './api.js';
 import { h, onRedraw, redraw, render } from './dom.js';
-import { button, notice, sentence, signIn } from './widgets.js';
+import { button, field, notice, sentence, signIn } from './widgets.js';
 
 const MESSAGE_MILLIS = 8_000;
 const MAX_TEXT_LENGTH = 500;
@@ -51,10 +51,6 @@ function dismiss(message) {
   redraw();
 }
 
-export function field(text, control) {
-  return h('label.field', { key: text }, h('span', {}, text), control);
-}
-
 /** Returns the level, title and content of the notice for a change that has not certainly been applied. */
 export function describeFailure({ outcome, status, problems }) {
   const reasons = problems.map(sentence).join(' ');
@@ -68,7 +64,7 @@ export function describeFailure({ outcome, status, problems }) {
  * Asks for a confirmation and a reason. `submit(fields)` receives the form's fields, `reason` and `actor`, and returns the result
  * of `send`. After an unknown outcome, the dialog offers no second attempt.
  */
-export function confirm({ title, verb, content, submit, done }) {
+export function confirm({ title, verb, isDestructive, content, submit, done }) {
   let isSending = false;
   let failure = null;
   const onsubmit = async (event) => {
@@ -101,5 +97,6 @@ export function confirm({ title, verb, content, submit, done }) {
     h('div.controls', {},
       h('button', { type: 'button', onclick: closeDialog }, failure || isSending ? 'Close' : 'Cancel'),
       failure?.outcome !== 'unknown'
-        && h('button.primary', { type: 'submit', 'aria-disabled': String(isSending) }, isSending ? 'Sending…' : verb))));
+        && h('button.primary', { type: 'submit', 'data-destructive': isDestructive, 'aria-disabled': String(isSending) },
+          isSending ? 'Sending…' : verb))));
 }

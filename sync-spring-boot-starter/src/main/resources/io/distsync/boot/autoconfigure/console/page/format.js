@@ -2,6 +2,11 @@
 
 const UNITS = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000], ['s', 1_000]];
 const MAX_IGNORED_SKEW_MILLIS = 5_000;
+const LABELS = new Map(Object.entries({
+  bytes: 'Size', holderCount: 'Holders', waiterCount: 'Waiters', candidateCount: 'Candidates', instanceCount: 'Instances', upCount: 'Up',
+  shardCount: 'Shards', memberCount: 'Members', nodeCount: 'Nodes', runCount: 'Runs', runningCount: 'Running', lagEvents: 'Events behind',
+  local: 'On this node', changes: 'Latest changes', expected: 'Expected token or version',
+}));
 
 let skew = 0;
 
@@ -52,6 +57,7 @@ export function clockTime(time) {
 
 /** Turns `waiterCount` or `step-down` into words. */
 export function label(key) {
+  if (LABELS.has(key)) return LABELS.get(key);
   const words = key.replace(/Millis$/, '').replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[-_]/g, ' ').toLowerCase();
   return words.charAt(0).toUpperCase() + words.slice(1);
 }

@@ -21,7 +21,7 @@ export function frame({ route, screen, pollers, togglePause }) {
       searchBox(route),
       h('div.controls', {},
         freshness(pollers, isLate),
-        h('button', { id: 'pause', type: 'button', onclick: togglePause }, Poller.isPaused ? 'Resume' : 'Pause'))),
+        h('button', { id: 'pause', type: 'button', onclick: togglePause }, Poller.isPaused ? 'Resume updates' : 'Pause updates'))),
     h('aside', {}, navigation(route), identity()),
     h('main.stack', { tabindex: -1 },
       h('div.alerts', { role: 'alert' }, alerts(route, isLate)),

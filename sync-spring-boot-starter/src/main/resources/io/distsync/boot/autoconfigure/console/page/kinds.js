@@ -1,21 +1,22 @@
 // The presentation of the known kinds, in the order of the navigation. Any other kind gets the defaults of `kindOf`.
 //
 // `columns` names the details that a list shows. `picture(resource)` draws the page of one resource, and replaces the details in
-// `drawn`. `cells` overrides the cells of columns. `partActions` names the actions that belong to a part even if its key is empty.
+// `drawn`. `cells` overrides the cells of columns, and `rows` the rows of parts. `partActions` names the actions that belong to a
+// part even if its key is empty.
 
 import { h } from './dom.js';
 import { label } from './format.js';
 import { lagChart } from './lag.js';
 import { queue } from './queue.js';
 import { shardBar, shardMap } from './shards.js';
-import { timeline } from './timeline.js';
+import { runRow, timeline } from './timeline.js';
 import { show, verbatim } from './values.js';
 
 const MAX_LISTED_HOLDERS = 3;
 
-const holderNames = ({ holders = [] }) => [
+const holderNames = ({ holders = [], holderCount = holders.length }) => [
   show('owner', holders.slice(0, MAX_LISTED_HOLDERS).map((holder) => holder.owner)),
-  holders.length > MAX_LISTED_HOLDERS && h('span.hint', {}, 'and more'),
+  holderCount > MAX_LISTED_HOLDERS && h('span.hint', {}, `and ${holderCount - MAX_LISTED_HOLDERS} more`),
 ];
 const versionsOf = ({ configVersions = {} }) =>
   Object.entries(configVersions).map(([profile, version]) => h('div', {}, verbatim(profile), ` ${version}`));
@@ -35,24 +36,28 @@ const KINDS = new Map(Object.entries({
     about: 'The locks that have a holder or a waiter.',
     columns: ['holders', 'since', 'waiterCount'],
     cells: { holders: holderNames, since: ({ holders }) => show('since', holders?.[0]?.since) },
-    picture: ({ details }) => queue('Holder', details.holders, details.waiters, details.waiterCount),
+    picture: ({ details }) => queue('Holds', details),
   },
   semaphores: {
     about: 'The semaphores that have a holder or a waiter.',
-    columns: ['holders', 'permits', 'waiterCount'],
+    columns: ['holders', 'heldPermits', 'permits', 'waiterCount'],
     cells: { holders: holderNames },
-    picture: ({ details }) => queue('Holders', details.holders, details.waiters, details.waiterCount),
+    picture: ({ details }) => queue('Holds', details),
   },
   elections: {
     about: 'The elections that have a candidate.',
     columns: ['leader', 'since', 'candidateCount'],
     cells: { leader: ({ leader }) => show('owner', leader?.owner), since: ({ leader }) => show('since', leader?.since) },
+    picture: ({ details: { leader, candidates, candidateCount } }) =>
+      queue('Leads', { holders: leader && [leader], waiters: candidates, waiterCount: candidateCount }),
   },
   instances: {
+    title: 'Services',
     about: 'The registered services and their instances.',
     columns: ['upCount', 'instanceCount'],
   },
   shards: {
+    title: 'Shard groups',
     about: 'The groups of shards and their owners.',
     columns: ['shardCount', 'unowned', 'members'],
     cells: { members: shardBar },
@@ -63,14 +68,18 @@ const KINDS = new Map(Object.entries({
     about: 'The scheduled jobs of all namespaces.',
     columns: ['state', 'schedule', 'lastOutcome', 'nextDue'],
     picture: timeline,
+    rows: { runs: runRow },
   },
   projections: {
     about: 'The projections and event handlers.',
     columns: ['state', 'type', 'store', 'owner', 'lagEvents'],
+    cells: { lagEvents: ({ lagEvents, lagIsLowerBound }) => [lagIsLowerBound && 'at least ', show('lagEvents', lagEvents)] },
     picture: lagChart,
+    drawn: ['lagEvents', 'lagIsLowerBound'],
   },
   caches: {
     about: 'The caches. The statistics are those of this node.',
+    columns: ['mode', 'nodeCount', 'size', 'memoryHits', 'storeHits', 'misses'],
   },
   topics: {
     about: 'The topics of the store, with those of the recipes.',
@@ -85,7 +94,7 @@ const KINDS = new Map(Object.entries({
 }));
 
 export function kindOf(name) {
-  return { title: label(name), cells: {}, drawn: [], partActions: [], ...KINDS.get(name) };
+  return { title: label(name), cells: {}, rows: {}, drawn: [], partActions: [], ...KINDS.get(name) };
 }
 
 /** Unknown kinds precede the audit trail. */

@@ -25,15 +25,18 @@ function trend(samples) {
   return `The lag has ${last.lag > first.lag ? 'grown' : 'fallen'} by ${number(Math.abs(last.lag - first.lag))} in ${period}.`;
 }
 
-export function lagChart({ id, details: { lagEvents } }, time) {
+export function lagChart({ id, details: { lagEvents, lagIsLowerBound } }, time) {
   if (typeof lagEvents !== 'number') return null;
   const samples = record(id, time, lagEvents);
   const span = Math.max(MIN_SPAN_MILLIS, time - samples[0].time);
   const highest = Math.max(1, ...samples.map(({ lag }) => lag));
   const x = (sample) => (100 - 100 * (time - sample.time) / span).toFixed(2);
   const line = samples.map((sample) => `${x(sample)} ${(100 - 100 * sample.lag / highest).toFixed(2)}`);
+  const behind = `${lagIsLowerBound ? 'At least ' : ''}${count(lagEvents, 'event')} behind`;
   return card('Lag',
-    h('p', {}, h('strong.figure', {}, lagEvents === 0 ? 'Caught up' : `${count(lagEvents, 'event')} behind`), ' ', h('span.hint', {}, trend(samples))),
+    h('p', {},
+      h('strong.figure', {}, lagEvents === 0 && !lagIsLowerBound ? 'Caught up' : behind), ' ',
+      !lagIsLowerBound && h('span.hint', {}, trend(samples))),
     h('div.chart', {},
       h('div.scale', {}, h('span', {}, number(highest)), h('span', {}, '0')),
       h('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', 'aria-label': 'The lag since this page was opened' },

@@ -30,7 +30,7 @@ function nothing(filter) {
   return empty(filter ? `No name contains “${filter}”. The filter distinguishes upper and lower case.` : 'There are none at the moment.');
 }
 
-export function linkTo(kind, resource) {
+function linkTo(kind, resource) {
   return h('a.name', { href: href({ kind, id: resource.id }), title: resource.name }, resource.name || '(empty name)');
 }
 

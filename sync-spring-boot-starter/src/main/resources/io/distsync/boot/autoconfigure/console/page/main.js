@@ -20,6 +20,9 @@ const statusPoller = new Poller(() => [status]);
 let route = currentRoute();
 let screen = null;
 let poller = null;
+
+/** The screen before the change of its filter. It stays until the new one has its data, so the filter's field keeps the focus. */
+let unfiltered = null;
 let kindsOfScreen;
 
 function chooseScreen() {
@@ -40,6 +43,13 @@ function openScreen() {
   screen = opened;
   poller = new Poller(() => opened.readings());
   poller.refresh();
+  requestAnimationFrame(revealSection);
+}
+
+/** On a phone, the navigation scrolls sideways. */
+function revealSection() {
+  const link = document.querySelector('nav.sections [aria-current]');
+  if (link) link.parentElement.scrollLeft = link.offsetLeft - (innerWidth - link.offsetWidth) / 2;
 }
 
 function refresh() {
@@ -56,17 +66,19 @@ function togglePause() {
 
 onRedraw(() => {
   if (status.value && String(status.value.kinds) !== kindsOfScreen) openScreen();
+  if (screen?.readings().every(({ time, failure }) => time || failure)) unfiltered = null;
   document.title = [screen?.title, 'distsync console'].filter(Boolean).join(' · ');
-  render(document.getElementById('app'), frame({ route, screen, pollers: [statusPoller, poller].filter(Boolean), togglePause }));
+  const pollers = [statusPoller, poller].filter(Boolean);
+  render(document.getElementById('app'), frame({ route, screen: unfiltered ?? screen, pollers, togglePause }));
 });
 
 onNavigation(({ isNewScreen }) => {
   route = currentRoute();
+  unfiltered = isNewScreen ? null : unfiltered ?? screen;
   if (status.value) openScreen();
   if (isNewScreen) document.activeElement.blur();
   redraw();
   if (isNewScreen) {
-    document.querySelector('nav.sections [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
     document.querySelector('main').focus();
     scrollTo(0, 0);
   }

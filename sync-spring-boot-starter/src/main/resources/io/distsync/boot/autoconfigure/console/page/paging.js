@@ -5,7 +5,7 @@ import { redraw } from './dom.js';
 import { Reading } from './live.js';
 
 /** The first pages of a list. The value has the `pages`, their distinct `items`, and the cursor `next` unless the list has ended. */
-export class Listing extends Reading {
+class Listing extends Reading {
   isExtending = false;
 
   #source;
@@ -73,7 +73,14 @@ export function resourcesOf(kind, filter, step) {
   }, step);
 }
 
-/** Lists the parts of one resource, such as the entries of a topic. Each page is the resource, or null if it does not exist. */
+export function idOfPart(part) {
+  return part?.key ?? part?.id ?? part?.token;
+}
+
+/**
+ * Lists the parts of one resource, such as the entries of a topic. Each page is the resource, or null if it does not exist. An item
+ * has a `part` and the name of its `list`. The changes of a topic are no parts: every page repeats them.
+ */
 export function partsOf(kind, id, filter, step) {
   const absentAsNull = (failure) => {
     if (failure.status !== 404) throw failure;
@@ -81,8 +88,10 @@ export function partsOf(kind, id, filter, step) {
   };
   return new Listing({
     page: (cursor, limit) => get(['syncadmin', kind], { id, filter, cursor, limit }).catch(absentAsNull),
-    items: (resource) => resource?.details.items ?? [],
+    items: (resource) => Object.entries(resource?.details ?? {})
+      .filter(([list, parts]) => list !== 'changes' && Array.isArray(parts))
+      .flatMap(([list, parts]) => parts.filter((part) => typeof part === 'object').map((part) => ({ list, part }))),
     next: (resource) => resource?.details.next,
-    id: (item) => item.key ?? JSON.stringify(item),
+    id: ({ list, part }) => `${list} ${idOfPart(part) ?? JSON.stringify(part)}`,
   }, step);
 }

@@ -5,7 +5,7 @@ import { h } from './dom.js';
 import { label, number } from './format.js';
 import { kindOf } from './kinds.js';
 import { status } from './node.js';
-import { partsOf } from './paging.js';
+import { idOfPart, partsOf } from './paging.js';
 import { href } from './route.js';
 import { facts, isRecord, show } from './values.js';
 import { card, empty, filterBox, heading, notice, pager, sentence, settingNotice, table, whenRead } from './widgets.js';
@@ -34,9 +34,14 @@ function merge({ pages, items }) {
   const [first] = pages;
   const offers = new Map(pages.flatMap((page) => page.actions).map((offer) => [`${offer.name} ${offer.target}`, offer]));
   const { next, ...details } = first.details;
+  if (pages.length > 1) {
+    new Set(items.map(({ list }) => list)).forEach((name) => {
+      details[name] = items.filter(({ list }) => list === name).map(({ part }) => part);
+    });
+  }
   return {
     ...first,
-    details: details.items ? { ...details, items } : details,
+    details,
     problems: [...new Set(pages.flatMap((page) => page.problems))],
     actions: [...offers.values()],
   };
@@ -49,18 +54,22 @@ function present(route, listing) {
   const isParts = ([key, value]) => key === 'items' || (Array.isArray(value) && value.some(isRecord));
   const offersByTarget = groupByTarget(resource.actions.filter((offer) => offer.target !== '' || kind.partActions.includes(offer.name)));
   const placed = new Set();
-  const buttonsOf = (part) => (offersByTarget.get(idOf(part)) ?? []).filter((offer) => !placed.has(offer)).map((offer) => {
+  const buttonsOf = (part) => (offersByTarget.get(idOfPart(part)) ?? []).filter((offer) => !placed.has(offer)).map((offer) => {
     placed.add(offer);
     return actionButton(route.kind, resource, offer, part);
   });
-  const parts = details.filter(isParts).sort(([one], [other]) => (other === 'items') - (one === 'items')).map(([key, rows]) =>
-    (key === 'items' ? entries(route, listing, buttonsOf) : partCard(key, rows, resource.details, buttonsOf)));
+  const parts = details.filter(isParts).map(([key, rows]) => (key === 'items'
+    ? entries(route, listing, resource.details, buttonsOf)
+    : partCard(key, Object.hasOwn(kind.rows, key) ? rows.map(kind.rows[key]) : rows, resource.details, buttonsOf)));
+  const isLong = !resource.details.items && Boolean(route.filter || listing.value.pages[0].details.next);
   return [
     heading(resource.name, null, resource.actions.filter((offer) => !placed.has(offer)).map((offer) => actionButton(route.kind, resource, offer))),
     resource.problems.map((text) => notice('bad', sentence(text))),
-    kind.picture?.(resource, listing.time),
+    !route.filter && kind.picture?.(resource, listing.time),
     card('', facts(Object.fromEntries(details.filter((detail) => !isParts(detail))))),
+    isLong && h('div.toolbar', {}, filterBox(route, 'Filter the rows')),
     parts,
+    isLong && pager(listing),
     !status.value.actionsAllowed && route.kind !== 'audit'
       && settingNotice('Actions are off.', 'management.endpoint.syncadmin.access=unrestricted', 'Secure the endpoint first.'),
   ];
@@ -72,10 +81,6 @@ function groupByTarget(offers) {
   return groups;
 }
 
-function idOf(part) {
-  return part.key ?? part.id;
-}
-
 /** The key of a holder is only the target of its actions, and the operator knows a holder by its owner. */
 function partTable(rows, buttonsOf) {
   const keys = [...new Set(rows.flatMap(Object.keys))].filter((key, index, all) => key !== 'key' || !all.includes('owner'));
@@ -83,7 +88,7 @@ function partTable(rows, buttonsOf) {
   return table([
     ...keys.map((key) => ({ title: label(key), role: key === 'value' && 'wide', cell: (row) => cellOf(key, row) })),
     { title: 'Actions', role: 'actions', cell: buttonsOf },
-  ], rows, (row) => idOf(row) ?? row.started ?? '');
+  ], rows, (row) => idOfPart(row) ?? row.started ?? '');
 }
 
 /** A list of parts is bounded, and a count such as `waiterCount` beside it has the total. */
@@ -95,9 +100,8 @@ function partCard(key, rows, details, buttonsOf) {
     total > rows.length && h('p.pager', {}, `${number(rows.length)} of ${number(total)} are shown.`));
 }
 
-function entries(route, listing, buttonsOf) {
-  const { items, next, pages: [{ details }] } = listing.value;
-  const hiddenValues = details.owner
+function entries(route, listing, { items, owner }, buttonsOf) {
+  const hiddenValues = owner
     ? notice('idle', 'This topic belongs to a recipe.', 'Its values are hidden, and only the actions of the recipe change it.')
     : !status.value.valuesShown && settingNotice('Values are hidden.', 'management.endpoint.syncadmin.show-values=when-authorized',
       'If the endpoint has roles, your account needs one of them.');
@@ -105,6 +109,6 @@ function entries(route, listing, buttonsOf) {
     h('div.toolbar', {}, hiddenValues, filterBox(route, 'Filter by key')),
     items.length > 0
       ? partTable(items, buttonsOf)
-      : next === null && empty(route.filter ? 'No key contains this text.' : 'There are no entries.'),
+      : listing.value.next === null && empty(route.filter ? 'No key contains this text.' : 'There are no entries.'),
     pager(listing));
 }

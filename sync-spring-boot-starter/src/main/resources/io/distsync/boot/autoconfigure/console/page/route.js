@@ -33,7 +33,7 @@ export function onNavigation(newListener) {
     const link = event.target.closest('a[href^="?"]:not([target])');
     if (link && !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey)) {
       event.preventDefault();
-      go(link.href);
+      go(link.getAttribute('href'));
     }
   });
 }

@@ -6,9 +6,15 @@ import { levelOf, verbatim } from './values.js';
 import { card } from './widgets.js';
 
 const MAX_RUNS = 40;
-const TICKS = [0, 0.25, 0.5, 0.75, 1];
+const TICKS = [0, 0.5, 1];
 
 const levelOfRun = (outcome) => (outcome === 'RUNNING' ? 'active' : levelOf(outcome));
+
+/** Returns the row of a run in the table, which has the duration instead of the end. */
+export function runRow({ outcome, started, finished, elapsedMillis, node, shard, attempt, due, manual, detail }) {
+  const durationMillis = finished ? Math.max(0, Date.parse(finished) - Date.parse(started)) : elapsedMillis;
+  return { outcome, started, durationMillis, node, shard, attempt, due: manual ? 'On request' : due, detail };
+}
 
 export function timeline({ details }) {
   const runs = (details.runs ?? []).slice(0, MAX_RUNS).map((run) => {

@@ -13,7 +13,7 @@ const MAX_INLINE_LENGTH = 100;
 const LEVELS = [
   ['good', /^(up|succeeded|applied|completed|current|running|leader|live|healthy|caught.up)$/i],
   ['bad', /^(down|failed|lost|unreachable|timed.out|stuck)$/i],
-  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale)$/i],
+  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|outdated)$/i],
 ];
 
 export function levelOf(status) {
@@ -57,7 +57,7 @@ export function show(key, value) {
 
 /** Shows the entries of an object. The keys of a nested object may be names from users, so those keep their text. */
 export function facts(record, labelOf = label) {
-  const isShown = ([, value]) => value !== null && value !== '' && !(typeof value === 'object' && Object.keys(value).length === 0);
+  const isShown = ([, value]) => (value ?? '') !== '' && !(typeof value === 'object' && Object.keys(value).length === 0);
   return h('dl.facts', {}, Object.entries(record).filter(isShown).map(([key, value]) =>
     h('div', { key }, h('dt', {}, labelOf(key)), h('dd', {}, show(key, value)))));
 }

@@ -43,6 +43,10 @@ export function button(text, onclick, attributes = {}) {
   return h('button', { type: 'button', key: text, onclick, ...attributes }, text);
 }
 
+export function field(text, control) {
+  return h('label.field', { key: text }, h('span', {}, text), control);
+}
+
 /** A table that becomes a list of cards on a phone. A column has a `title` and a `cell(row)`. A column without content is omitted. */
 export function table(columns, rows, keyOf) {
   const hasContent = (cell) => [cell].flat(Infinity).some((part) => part || part === 0);
@@ -67,10 +71,10 @@ export function filterBox(route, text) {
 }
 
 /** Says how much of a list has been read, and offers to continue. */
-export function pager(listing, noun = 'result') {
+export function pager(listing) {
   const { items, next } = listing.value;
-  if (next === null) return items.length > 0 && h('p.pager', {}, `${count(items.length, noun)}. The list is complete.`);
-  return h('p.pager', {}, `${count(items.length, noun)} so far. The store has not been read to its end. `,
+  if (next === null) return items.length > 0 && h('p.pager', {}, `${count(items.length, 'result')}. The list is complete.`);
+  return h('p.pager', {}, `${count(items.length, 'result')} so far. The store has not been read to its end. `,
     h('button', { type: 'button', onclick: () => listing.extend() }, listing.isExtending ? 'Reading…' : 'Read more'));
 }
 

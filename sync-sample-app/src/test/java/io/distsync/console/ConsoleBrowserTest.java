@@ -1,0 +1,319 @@
+package io.distsync.console;
+
+import static io.distsync.console.Operator.link;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.config.ConfigChange;
+import io.distsync.config.SyncConfig;
+import io.distsync.lock.LockGrant;
+import io.distsync.lock.SyncLocks;
+import io.distsync.sample.Browser;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Operates two nodes on Redis through the console. The page comes from one node, and the resources belong to the other. */
+@ServerTest
+@FullBuildTest
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsoleBrowserTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String MARKUP = "<img src=x onerror=alert(1)> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表 " + "x".repeat(60);
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private ConfigurableApplicationContext one;
+    private ConfigurableApplicationContext other;
+    private Browser browser;
+    private Operator operator;
+
+    record Account(long id, String owner) {}
+
+    @BeforeAll
+    void start() throws IOException {
+        browser = closeLater(Browser.open());
+        RedisServer redis = closeLater(RedisServer.start(Durability.NONE));
+        one = closeLater(ConsoleNode.start("web-1", redis.port()));
+        other = closeLater(ConsoleNode.start(
+                "web-2",
+                redis.port(),
+                "test.basic=true",
+                "server.servlet.context-path=/shop",
+                "management.endpoints.web.path-mapping.syncconsole=tools/console"));
+        operator = new Operator(browser, "http://127.0.0.1:" + portOf(one) + "/actuator/syncconsole");
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    private static String portOf(ConfigurableApplicationContext node) {
+        return node.getEnvironment().getRequiredProperty("local.server.port");
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable resource : opened) {
+            resource.close();
+        }
+    }
+
+    /** The browser logs each violation of a content security policy, and each error of a script. */
+    @AfterEach
+    void pageStaysWithinItsOriginAndPolicy() {
+        assertThat(browser.consoleWarnings()).allMatch(warning -> warning.contains("the server responded with a status"));
+        assertThat((List<?>) browser.script("""
+                    return performance.getEntriesByType('resource').map(({ name }) => name)
+                      .filter((url) => new URL(url).origin !== location.origin)"""))
+                .isEmpty();
+        assertThat(browser.all("main img, main b, dialog img")).isEmpty();
+    }
+
+    @Test
+    void sharedLinkLeadsToALockThatTheOperatorReleases() {
+        try (LockGrant holder = other.getBean(SyncLocks.class).tryLock(MARKUP, TIMEOUT).orElseThrow()) {
+            CompletableFuture<Optional<LockGrant>> waiter = one.getBean(SyncLocks.class).tryLockAsync(MARKUP, TIMEOUT);
+            operator.signIn("olga", "?kind=locks");
+            operator.looksAt("locks");
+            operator.signIn("olga", operator.find("main a.name").getDomAttribute("href"));
+            assertThat(operator.text("h1")).isEqualTo(MARKUP);
+            operator.sees(".queue .holder", "web-2");
+            operator.sees(".queue .waiter", "web-1");
+            operator.looksAt("lock");
+
+            operator.click("[data-action=release]");
+            assertThat(operator.text("dialog")).contains(holder.token().toString(), "fencing");
+            operator.looksAt("release");
+            operator.confirm("<b>hangs</b>");
+
+            operator.sees("#messages", "Applied.");
+            await().atMost(TIMEOUT).until(() -> !holder.isValid());
+            waiter.join().orElseThrow().close();
+        }
+        operator.open("?kind=audit");
+        assertThat(operator.text("tbody tr")).contains("olga", "<b>hangs</b>", "Applied");
+        operator.looksAt("audit");
+    }
+
+    @Test
+    void openConfirmationSurvivesUpdatesAndCannotReleaseTheNextHolder() {
+        SyncLocks locks = other.getBean(SyncLocks.class);
+        try (LockGrant first = locks.tryLock("invoices", TIMEOUT).orElseThrow()) {
+            operator.signIn("olga", link("locks", "invoices"));
+            operator.sees("main", first.token().toString());
+            operator.click("[data-action=release]");
+            browser.press("first half");
+        }
+        try (LockGrant next = locks.tryLock("invoices", TIMEOUT).orElseThrow()) {
+            operator.sees("main", next.token().toString());
+            browser.press(", second half");
+            assertThat(operator.find("[name=reason]").getDomProperty("value")).isEqualTo("first half, second half");
+            browser.press(Keys.ENTER);
+
+            operator.sees("dialog", "Not applied.");
+            assertThat(locks.tryLock("invoices", Duration.ZERO)).isEmpty();
+        }
+    }
+
+    @Test
+    void editKeepsEveryDigitOfALong() {
+        Topic<Account> topic = Topic.of("accounts", Account.class);
+        SyncMap<Account> accounts = other.getBean(SyncService.class).map(topic);
+        one.getBean(SyncService.class).map(topic);
+        accounts.put(MARKUP, new Account(Long.MAX_VALUE - 2, "Alice"));
+        operator.signIn("olga", link("topics", "accounts"));
+        operator.looksAt("topic");
+
+        operator.click("[data-action=edit]");
+        WebElement editor = operator.find("dialog textarea");
+        String edited = String.valueOf(editor.getDomProperty("value")).replace("Alice", "<b>Bob</b>");
+        editor.sendKeys("{");
+        operator.confirm("renamed");
+        operator.sees("dialog", "not valid JSON");
+        operator.looksAt("edit");
+        editor.clear();
+        editor.sendKeys(edited);
+        operator.confirm("");
+
+        operator.sees("#messages", "Applied.");
+        operator.sees("tbody", "<b>Bob</b>");
+        await().atMost(TIMEOUT).until(() -> accounts.get(MARKUP).orElseThrow().value().equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
+    }
+
+    @Test
+    void configurationChangesAfterAReviewAndRollsBackWithoutLosingASecret() {
+        SyncConfig config = other.getBean(SyncConfig.class);
+        Map<String, String> original = Map.of("pool.size", "20", "pool.password", "hunter2");
+        config.write(ConfigChange.of("default", 0).setAll(original));
+        operator.signIn("olga", "?page=config");
+
+        operator.click("[aria-label='Edit pool.password']");
+        operator.click("[aria-label='Edit pool.size']");
+        browser.press(Keys.chord(Keys.CONTROL, "a"), "50");
+        operator.looksAt("config");
+        operator.click(".draft .primary");
+        operator.sees(".difference", "− pool.size = 20+ pool.size = 50");
+        assertThat(config.read("default").version()).as("the version during the review").isEqualTo(1);
+        operator.looksAt("review");
+        operator.confirm("sale");
+
+        operator.sees("#config-version", "Version 2");
+        assertThat(config.read("default").values()).isEqualTo(Map.of("pool.size", "50", "pool.password", "hunter2"));
+        assertThat(config.read("default").author()).isEqualTo("olga");
+        await().atMost(TIMEOUT).until(() -> "50".equals(other.getEnvironment().getProperty("pool.size")));
+
+        operator.click("#messages button");
+        operator.click("[aria-label='Roll back to version 1']");
+        operator.sees(".difference", "− pool.size = 50+ pool.size = 20");
+        operator.confirm("the sale is over");
+
+        operator.sees("#config-version", "Version 3");
+        assertThat(config.read("default").values()).isEqualTo(original);
+        assertThat(operator.text("body")).doesNotContain("hunter2");
+    }
+
+    @Test
+    void viewerAndEndedSessionChangeNothing() {
+        operator.signIn("victor", link("parcels", "parcel-1"));
+        operator.click("[data-action=forward]");
+        operator.confirm("late");
+        operator.sees("dialog", "Not applied. Your account does not have the permission.");
+
+        operator.signOut();
+        operator.confirm("");
+        operator.sees("dialog", "Not applied. Your session has ended.");
+        operator.sees(".alerts", "Sign in again");
+        operator.sees("#freshness", "Stale");
+        browser.press(Keys.ESCAPE);
+        operator.looksAt("session");
+    }
+
+    @Test
+    void unknownKindIsShownAndItsUnknownOutcomeIsNotRepeated() {
+        operator.signIn("olga", link("parcels", "parcel-1"));
+        assertThat(operator.text("main")).contains("Transit1 min 30 s", "9223372036854775807", "<b>north</b>");
+
+        operator.click("[data-action=forward]");
+        operator.confirm("late");
+
+        operator.sees("dialog", "Outcome unknown.");
+        assertThat(browser.all("dialog [type=submit]")).isEmpty();
+    }
+
+    @Test
+    void listContinuesOverEmptyPagesDropsRepeatsAndMarksStaleData() {
+        operator.signIn("olga", "?kind=parcels");
+        operator.sees(".pager", "17 results so far");
+        operator.click(".pager button");
+        operator.sees(".pager", "complete");
+        assertThat(browser.all("tbody tr")).hasSize(Parcels.COUNT);
+
+        browser.script("getSelection().selectAllChildren(document.querySelector('tbody tr:last-child a')); scrollTo(0, 200)");
+        one.getBean(Parcels.class).isBroken = true;
+        try {
+            operator.sees("main", "The depot is closed.");
+            assertThat(operator.text("#freshness")).isEqualTo("Stale");
+            assertThat(browser.all("[data-stale] tbody tr")).hasSize(Parcels.COUNT);
+        } finally {
+            one.getBean(Parcels.class).isBroken = false;
+        }
+        browser.press("r");
+        operator.sees("#freshness", "Live");
+        assertThat(browser.script("return `${getSelection()} at ${scrollY}`")).isEqualTo("parcel-24 at 200");
+    }
+
+    @Test
+    void hiddenTabSendsNoRequests() {
+        operator.signIn("olga", "?kind=nodes");
+        operator.sees("tbody", "web-2");
+        operator.looksAt("nodes");
+        String requestsWhenHidden = """
+                Object.defineProperty(document, 'hidden', { value: %s, configurable: true });
+                const [original, urls] = [fetch, []];
+                window.fetch = (url, options) => { urls.push(url); return original(url, options); };
+                dispatchEvent(new Event('changed'));
+                return new Promise((resolve) => setTimeout(() => resolve(urls.length)));""";
+        browser.click("pause");
+
+        browser.await(driver -> !browser.script(requestsWhenHidden.formatted(false)).equals(0L));
+        assertThat(browser.script(requestsWhenHidden.formatted(true))).isEqualTo(0L);
+    }
+
+    @Test
+    void keyboardFindsAJobWhoseFailureThenAppearsOnTheFirstScreen() {
+        operator.signIn("olga", "");
+        assertThat(operator.text(".verdict")).contains("Checked only in part: Parcels").doesNotContain("No problems found");
+
+        browser.press("/");
+        browser.press("settle", Keys.ENTER);
+        operator.sees("tbody", "settle-payments");
+        operator.looksAt("search");
+        browser.press("j");
+        browser.press(Keys.ENTER);
+        operator.click("[data-action=run]");
+        operator.confirm("try again");
+        operator.find(".timeline .run[data-mark=bad]");
+        operator.looksAt("job");
+
+        browser.press("o");
+        operator.sees(".finding", "settle-payments");
+        operator.looksAt("overview");
+    }
+
+    @Test
+    void pictureNamesTheOwnerAmongTheLargestNumberOfShards() {
+        try (SyncShards shards = SyncShards.builder(other.getBean(SyncService.class)).owner("web-2").build();
+                ShardGroup group = shards.join("tenants", SyncShards.MAX_SHARDS, new ShardListener() {})) {
+            await().atMost(TIMEOUT).until(() -> group.owned().size() == SyncShards.MAX_SHARDS);
+            operator.signIn("olga", link("shards", "tenants"));
+
+            operator.find(".lookup input").sendKeys("9999");
+
+            operator.sees("output", "Shard 9999: web-2");
+            operator.looksAt("shards");
+        }
+    }
+
+    /** This node has basic authentication, the CSRF token of a cookie, a context path and a mapped path. */
+    @Test
+    void backupDownloadsFromTheOtherNode(@TempDir Path downloads) {
+        Operator basic = new Operator(browser, "http://olga:secret@localhost:" + portOf(other) + "/shop/actuator/tools/console");
+        browser.devTools("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        basic.open("?page=backup");
+
+        basic.click("main .primary");
+        basic.confirm("before the upgrade");
+
+        basic.sees("#messages", "The backup is complete.");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
+        basic.sees("main", "Completed");
+        basic.looksAt("backup");
+    }
+}
