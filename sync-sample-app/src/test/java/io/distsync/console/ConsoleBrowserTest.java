@@ -45,7 +45,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 class ConsoleBrowserTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String MARKUP = "<img src=x onerror=alert(1)> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表 " + "x".repeat(60);
+    private static final String MARKUP =
+            "<img src=x onerror=alert(1)> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表 " + "x".repeat(60);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private ConfigurableApplicationContext one;
@@ -88,18 +89,20 @@ class ConsoleBrowserTest {
     /** The browser logs each violation of a content security policy, and each error of a script. */
     @AfterEach
     void pageStaysWithinItsOriginAndPolicy() {
-        assertThat(browser.consoleWarnings()).allMatch(warning -> warning.contains("the server responded with a status"));
+        assertThat(browser.consoleWarnings())
+                .allMatch(warning -> warning.contains("the server responded with a status"));
         assertThat((List<?>) browser.script("""
                     return performance.getEntriesByType('resource').map(({ name }) => name)
-                      .filter((url) => new URL(url).origin !== location.origin)"""))
-                .isEmpty();
+                      .filter((url) => new URL(url).origin !== location.origin)""")).isEmpty();
         assertThat(browser.all("main img, main b, dialog img")).isEmpty();
     }
 
     @Test
     void sharedLinkLeadsToALockThatTheOperatorReleases() {
-        try (LockGrant holder = other.getBean(SyncLocks.class).tryLock(MARKUP, TIMEOUT).orElseThrow()) {
-            CompletableFuture<Optional<LockGrant>> waiter = one.getBean(SyncLocks.class).tryLockAsync(MARKUP, TIMEOUT);
+        try (LockGrant holder =
+                other.getBean(SyncLocks.class).tryLock(MARKUP, TIMEOUT).orElseThrow()) {
+            CompletableFuture<Optional<LockGrant>> waiter =
+                    one.getBean(SyncLocks.class).tryLockAsync(MARKUP, TIMEOUT);
             operator.signIn("olga", "?kind=locks");
             operator.looksAt("locks");
             operator.signIn("olga", operator.find("main a.name").getDomAttribute("href"));
@@ -164,7 +167,11 @@ class ConsoleBrowserTest {
 
         operator.sees("#messages", "Applied.");
         operator.sees("tbody", "<b>Bob</b>");
-        await().atMost(TIMEOUT).until(() -> accounts.get(MARKUP).orElseThrow().value().equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
+        await().atMost(TIMEOUT)
+                .until(() -> accounts.get(MARKUP)
+                        .orElseThrow()
+                        .value()
+                        .equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
     }
 
     @Test
@@ -180,7 +187,9 @@ class ConsoleBrowserTest {
         operator.looksAt("config");
         operator.click(".draft .primary");
         operator.sees(".difference", "− pool.size = 20+ pool.size = 50");
-        assertThat(config.read("default").version()).as("the version during the review").isEqualTo(1);
+        assertThat(config.read("default").version())
+                .as("the version during the review")
+                .isEqualTo(1);
         operator.looksAt("review");
         operator.confirm("sale");
 
@@ -235,7 +244,8 @@ class ConsoleBrowserTest {
         operator.sees(".pager", "complete");
         assertThat(browser.all("tbody tr")).hasSize(Parcels.COUNT);
 
-        browser.script("getSelection().selectAllChildren(document.querySelector('tbody tr:last-child a')); scrollTo(0, 200)");
+        browser.script(
+                "getSelection().selectAllChildren(document.querySelector('tbody tr:last-child a')); scrollTo(0, 200)");
         one.getBean(Parcels.class).isBroken = true;
         try {
             operator.sees("main", "The depot is closed.");
@@ -262,14 +272,17 @@ class ConsoleBrowserTest {
                 return new Promise((resolve) => setTimeout(() => resolve(urls.length)));""";
         browser.click("pause");
 
-        browser.await(driver -> !browser.script(requestsWhenHidden.formatted(false)).equals(0L));
+        browser.await(
+                driver -> !browser.script(requestsWhenHidden.formatted(false)).equals(0L));
         assertThat(browser.script(requestsWhenHidden.formatted(true))).isEqualTo(0L);
     }
 
     @Test
     void keyboardFindsAJobWhoseFailureThenAppearsOnTheFirstScreen() {
         operator.signIn("olga", "");
-        assertThat(operator.text(".verdict")).contains("Checked only in part: Parcels").doesNotContain("No problems found");
+        assertThat(operator.text(".verdict"))
+                .contains("Checked only in part: Parcels")
+                .doesNotContain("No problems found");
 
         browser.press("/");
         browser.press("settle", Keys.ENTER);
@@ -289,7 +302,9 @@ class ConsoleBrowserTest {
 
     @Test
     void pictureNamesTheOwnerAmongTheLargestNumberOfShards() {
-        try (SyncShards shards = SyncShards.builder(other.getBean(SyncService.class)).owner("web-2").build();
+        try (SyncShards shards = SyncShards.builder(other.getBean(SyncService.class))
+                        .owner("web-2")
+                        .build();
                 ShardGroup group = shards.join("tenants", SyncShards.MAX_SHARDS, new ShardListener() {})) {
             await().atMost(TIMEOUT).until(() -> group.owned().size() == SyncShards.MAX_SHARDS);
             operator.signIn("olga", link("shards", "tenants"));
@@ -304,8 +319,10 @@ class ConsoleBrowserTest {
     /** This node has basic authentication, the CSRF token of a cookie, a context path and a mapped path. */
     @Test
     void backupDownloadsFromTheOtherNode(@TempDir Path downloads) {
-        Operator basic = new Operator(browser, "http://olga:secret@localhost:" + portOf(other) + "/shop/actuator/tools/console");
-        browser.devTools("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        Operator basic =
+                new Operator(browser, "http://olga:secret@localhost:" + portOf(other) + "/shop/actuator/tools/console");
+        browser.devTools(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
         basic.open("?page=backup");
 
         basic.click("main .primary");

@@ -67,8 +67,14 @@ class ConsoleNode {
     @Bean
     InMemoryUserDetailsManager users() {
         return new InMemoryUserDetailsManager(
-                User.withUsername("olga").password("{noop}secret").roles("OPERATOR").build(),
-                User.withUsername("victor").password("{noop}secret").roles("VIEWER").build());
+                User.withUsername("olga")
+                        .password("{noop}secret")
+                        .roles("OPERATOR")
+                        .build(),
+                User.withUsername("victor")
+                        .password("{noop}secret")
+                        .roles("VIEWER")
+                        .build());
     }
 
     @Bean

@@ -41,7 +41,8 @@ record Operator(Browser browser, String console) {
     }
 
     WebElement find(String selector) {
-        return browser.await(driver -> browser.all(selector).stream().findFirst().orElse(null));
+        return browser.await(
+                driver -> browser.all(selector).stream().findFirst().orElse(null));
     }
 
     void click(String selector) {
@@ -69,7 +70,9 @@ record Operator(Browser browser, String console) {
         save(screen + "-desktop");
         browser.emulatePhone(360, 800);
         browser.prefer("prefers-color-scheme", "dark");
-        assertThat(browser.script("return document.documentElement.scrollWidth")).as(screen).isEqualTo(360L);
+        assertThat(browser.script("return document.documentElement.scrollWidth"))
+                .as(screen)
+                .isEqualTo(360L);
         assertThat(browser.clippedTexts("dialog[open], .card")).isEmpty();
         save(screen + "-phone");
         browser.devTools("Emulation.clearDeviceMetricsOverride", Map.of());
@@ -81,7 +84,8 @@ record Operator(Browser browser, String console) {
         if (directory != null) {
             Object image = browser.devTools("Page.captureScreenshot", Map.of()).get("data");
             try {
-                Files.write(Path.of(directory, name + ".png"), Base64.getDecoder().decode(String.valueOf(image)));
+                Files.write(
+                        Path.of(directory, name + ".png"), Base64.getDecoder().decode(String.valueOf(image)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

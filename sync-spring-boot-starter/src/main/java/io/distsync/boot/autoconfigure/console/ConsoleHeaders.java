@@ -12,8 +12,8 @@ final class ConsoleHeaders {
             "X-Content-Type-Options", "nosniff",
             "X-Frame-Options", "DENY");
 
-    static final boolean SECURITY_PRESENT =
-            ClassUtils.isPresent("org.springframework.security.web.csrf.CsrfToken", ConsoleHeaders.class.getClassLoader());
+    static final boolean SECURITY_PRESENT = ClassUtils.isPresent(
+            "org.springframework.security.web.csrf.CsrfToken", ConsoleHeaders.class.getClassLoader());
 
     /** Tells the page that the browser sends credentials with each request, as it does for basic authentication. */
     static final String AUTHORIZATION_SEEN = "Sync-Authorization";

@@ -31,8 +31,9 @@ final class ConsolePaths {
 
     ConsolePaths(Supplier<PathMappedEndpoints> endpoints) {
         this.endpoints = SingletonSupplier.of(endpoints);
-        this.page = SingletonSupplier.of(() -> Optional.ofNullable(endpoints.get().getPath(CONSOLE))
-                .map(path -> StringUtils.trimTrailingCharacter(path, '/')));
+        this.page =
+                SingletonSupplier.of(() -> Optional.ofNullable(endpoints.get().getPath(CONSOLE))
+                        .map(path -> StringUtils.trimTrailingCharacter(path, '/')));
     }
 
     /** Returns the directory of the files, relative to the page. */

@@ -29,7 +29,9 @@ final class ReactiveConsoleFilter implements WebFilter {
             headers.set(ConsoleHeaders.AUTHORIZATION_SEEN, "present");
         }
         return ConsoleHeaders.SECURITY_PRESENT && paths.isSession(path)
-                ? Security.csrfHeaders(exchange).doOnNext(headers::setAll).then(Mono.defer(() -> chain.filter(exchange)))
+                ? Security.csrfHeaders(exchange)
+                        .doOnNext(headers::setAll)
+                        .then(Mono.defer(() -> chain.filter(exchange)))
                 : chain.filter(exchange);
     }
 

@@ -53,6 +53,12 @@ final class SyncConsoleEndpoint {
 
     private Map<String, Object> session(SecurityContext security) {
         Principal user = security.getPrincipal();
-        return Map.of("user", user == null ? "" : user.getName(), "endpoints", paths.endpointsFromFiles(), "writable", paths.writableEndpoints());
+        return Map.of(
+                "user",
+                user == null ? "" : user.getName(),
+                "endpoints",
+                paths.endpointsFromFiles(),
+                "writable",
+                paths.writableEndpoints());
     }
 }

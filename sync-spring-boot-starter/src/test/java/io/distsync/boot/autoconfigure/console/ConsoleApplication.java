@@ -80,8 +80,14 @@ public class ConsoleApplication {
 
         static List<UserDetails> all() {
             return List.of(
-                    User.withUsername("olga").password("{noop}secret").roles("OPERATOR").build(),
-                    User.withUsername("victor").password("{noop}secret").roles("VIEWER").build());
+                    User.withUsername("olga")
+                            .password("{noop}secret")
+                            .roles("OPERATOR")
+                            .build(),
+                    User.withUsername("victor")
+                            .password("{noop}secret")
+                            .roles("VIEWER")
+                            .build());
         }
 
         @Bean

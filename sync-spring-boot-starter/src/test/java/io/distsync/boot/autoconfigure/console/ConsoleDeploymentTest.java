@@ -43,7 +43,8 @@ class ConsoleDeploymentTest {
 
     @Test
     void formLoginWorksOnAManagementPortWithMappedPaths() throws Exception {
-        started.add(ConsoleApplication.start(arguments(managementPort(), secured(ConsoleApplication.ServletForm.class))));
+        started.add(
+                ConsoleApplication.start(arguments(managementPort(), secured(ConsoleApplication.ServletForm.class))));
 
         assertFormLogin();
     }
@@ -51,7 +52,8 @@ class ConsoleDeploymentTest {
     @Test
     @FullBuildTest
     void formLoginWorksOnWebFlux() throws Exception {
-        startIsolated(withWebFlux(classPath()), managementPort(), secured(ConsoleApplication.ReactiveForm.class), REACTIVE);
+        startIsolated(
+                withWebFlux(classPath()), managementPort(), secured(ConsoleApplication.ReactiveForm.class), REACTIVE);
 
         assertFormLogin();
     }
@@ -66,7 +68,9 @@ class ConsoleDeploymentTest {
     private void assertFormLogin() throws Exception {
         Visitor operator = new Visitor(port, "/manage/tools/console?kind=locks&id=a%2Fb");
         assertThat(operator.get(operator.page, "text/html").statusCode()).isEqualTo(302);
-        assertThat(operator.logIn("olga")).as("a shared link survives the login").contains("/tools/console?kind=locks&id=a%2Fb");
+        assertThat(operator.logIn("olga"))
+                .as("a shared link survives the login")
+                .contains("/tools/console?kind=locks&id=a%2Fb");
         assertPageWorks(operator);
 
         Session session = operator.session();
@@ -152,9 +156,14 @@ class ConsoleDeploymentTest {
         assertThat(session.header("X-Frame-Options")).isEqualTo("DENY");
         assertThat(session.json().at("/endpoints").propertyNames()).containsExactly("syncadmin", "syncconfig");
         assertThat(session.json().at("/writable").toString()).isEqualTo("[\"syncadmin\"]");
-        assertThat(visitor.get(session.endpoint("syncadmin", ""), "application/json").body()).contains("bells");
-        assertThat(visitor.get(session.endpoint("syncconfig", ""), "application/json").body()).contains("versions");
-        assertThat(visitor.get(session.url().resolve("missing.js"), "*/*").statusCode()).isEqualTo(404);
+        assertThat(visitor.get(session.endpoint("syncadmin", ""), "application/json")
+                        .body())
+                .contains("bells");
+        assertThat(visitor.get(session.endpoint("syncconfig", ""), "application/json")
+                        .body())
+                .contains("versions");
+        assertThat(visitor.get(session.url().resolve("missing.js"), "*/*").statusCode())
+                .isEqualTo(404);
     }
 
     private static String secured(Class<?> rules) {
@@ -162,17 +171,22 @@ class ConsoleDeploymentTest {
     }
 
     private static String[] arguments(String... settings) {
-        return Stream.of(String.join(" ", settings).split(" ", -1)).map("--"::concat).toArray(String[]::new);
+        return Stream.of(String.join(" ", settings).split(" ", -1))
+                .map("--"::concat)
+                .toArray(String[]::new);
     }
 
     private static Stream<Path> classPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).map(Path::of);
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(Path::of);
     }
 
     private static Stream<Path> withWebFlux(Stream<Path> jars) {
         assumeTrue(Files.isDirectory(WEBFLUX), "the profile 'full' copies WebFlux");
         return Stream.concat(
-                jars, Stream.of("spring-webflux.jar", "spring-boot-webflux.jar", "spring-boot-http-codec.jar").map(WEBFLUX::resolve));
+                jars,
+                Stream.of("spring-webflux.jar", "spring-boot-webflux.jar", "spring-boot-http-codec.jar")
+                        .map(WEBFLUX::resolve));
     }
 
     /** Spring Security must see WebFlux, so both need the same class loader. */

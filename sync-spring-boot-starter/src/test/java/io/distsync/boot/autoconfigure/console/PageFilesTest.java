@@ -26,7 +26,16 @@ class PageFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"../PageFiles.class", "../page/main.js", "./main.js", "/main.js", "..\\page\\main.js", "index.html", ""})
+    @ValueSource(
+            strings = {
+                "../PageFiles.class",
+                "../page/main.js",
+                "./main.js",
+                "/main.js",
+                "..\\page\\main.js",
+                "index.html",
+                ""
+            })
     void onlyPlainNamesOfFilesAreServed(String name) {
         assertThat(PageFiles.read(name)).isEmpty();
     }
@@ -55,7 +64,8 @@ class PageFilesTest {
         RuntimeHints hints = new RuntimeHints();
         new PageFiles().registerHints(hints, null);
 
-        assertThat(RuntimeHintsPredicates.resource().forResource(RESOURCES.relativize(file).toString().replace('\\', '/')))
+        assertThat(RuntimeHintsPredicates.resource()
+                        .forResource(RESOURCES.relativize(file).toString().replace('\\', '/')))
                 .accepts(hints);
     }
 }

@@ -29,7 +29,8 @@ final class Visitor {
     private static final Pattern LOGIN_TOKEN = Pattern.compile("name=\"_csrf\"[^>]* value=\"([^\"]+)\"");
 
     private final CookieManager cookies = new CookieManager();
-    private final HttpClient client = HttpClient.newBuilder().cookieHandler(cookies).build();
+    private final HttpClient client =
+            HttpClient.newBuilder().cookieHandler(cookies).build();
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final int port;
 
@@ -48,10 +49,16 @@ final class Visitor {
     /** Returns the URL to which the login leads. */
     String logIn(String user) throws IOException, InterruptedException {
         URI login = URI.create(PROXY + "/login");
-        String token = LOGIN_TOKEN.matcher(get(login, "text/html").body()).results().findFirst().orElseThrow().group(1);
+        String token = LOGIN_TOKEN
+                .matcher(get(login, "text/html").body())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
         return send(request(login)
                         .header("Content-Type", "application/x-www-form-urlencoded")
-                        .POST(HttpRequest.BodyPublishers.ofString("username=" + user + "&password=secret&_csrf=" + token)))
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                "username=" + user + "&password=secret&_csrf=" + token)))
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
@@ -73,7 +80,11 @@ final class Visitor {
     List<URI> files() throws IOException, InterruptedException {
         HttpResponse<String> response = get(page, "text/html");
         assertThat(response.statusCode()).isEqualTo(200);
-        return REFERENCE.matcher(response.body()).results().map(match -> page.resolve(match.group(1))).toList();
+        return REFERENCE
+                .matcher(response.body())
+                .results()
+                .map(match -> page.resolve(match.group(1)))
+                .toList();
     }
 
     Session session() throws IOException, InterruptedException {
@@ -111,15 +122,16 @@ final class Visitor {
         HttpRequest.Builder request = request(session.endpoint("syncadmin", "/bells"))
                 .header("Accept", "application/json")
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"id\": \"a\", \"action\": \"ring\", \"expected\": \"1\"}"));
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"id\": \"a\", \"action\": \"ring\", \"expected\": \"1\"}"));
         csrf.forEach(request::header);
         return send(request).statusCode();
     }
 
     private HttpRequest.Builder request(URI url) {
         assertThat(url.toString()).startsWith(PROXY + "/");
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + url.toString().substring(PROXY.length())));
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + port + url.toString().substring(PROXY.length())));
         headers.forEach(request::header);
         return request;
     }
