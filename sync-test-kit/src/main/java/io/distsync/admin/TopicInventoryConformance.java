@@ -11,8 +11,13 @@ import io.distsync.DistributedSync;
 import io.distsync.LeaseOptions;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
+import io.distsync.ServiceFixture;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.admin.TopicInventory;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
@@ -328,8 +333,35 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         node.topics.kind().perform(removal.withArgument("confirm", id));
 
         assertThat(node.store.peek(id, Selection.first("", 1)).entries()).isEmpty();
-        nodes.advance(Duration.ofSeconds(2));
-        eventually().until(() -> node.store.describe(id).isEmpty());
+        awaitDrop(node, id);
+    }
+
+    @Test
+    @DisplayName("O36: a topic that is written after its removal keeps its new entries")
+    void writeAfterRemoval() {
+        Node node = new Node();
+        Topic<Limit> sent = limits().withName(nodes.unique("sent"));
+        Topic<Limit> updated = limits().withName(nodes.unique("updated")).withInitial(() -> new Limit(0, ""));
+        for (Topic<Limit> topic : List.of(sent, updated, limits())) {
+            node.service().send(topic, SECRET);
+            node.topics.kind().perform(node.topics.offered(topic.name(), "remove").withArgument("confirm", topic.name()));
+        }
+
+        node.service().send(sent, SECRET);
+        node.service().optimisticUpdate(updated, limit -> new Limit(2, ""));
+
+        awaitDrop(node, limits().name());
+        assertThat(node.service().fetchLatest(sent)).isPresent();
+        assertThat(node.service().fetchLatest(updated)).isPresent();
+    }
+
+    /** A store may need several sweeps to find that a topic has no subscriber. */
+    private void awaitDrop(Node node, String topic) {
+        nodes.require(ServiceFixture.Capability.STORE_TIME);
+        eventually().until(() -> {
+            nodes.advance(Duration.ofSeconds(2));
+            return node.store.describe(topic).isEmpty();
+        });
     }
 
     @Test

@@ -7,7 +7,6 @@ import static io.distsync.backend.faults.RedisDeployment.Topology.SERVER;
 
 import io.distsync.backend.faults.OperationsRow.Steps;
 import io.distsync.backend.faults.RedisDeployment.Topology;
-import io.distsync.lease.Release;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
