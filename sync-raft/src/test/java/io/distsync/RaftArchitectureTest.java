@@ -26,6 +26,7 @@ class RaftArchitectureTest {
                     "io.distsync.backend",
                     "io.distsync.backend.raft",
                     "io.distsync.backend.support",
+                    "io.distsync.backup",
                     "io.distsync.internal.concurrent",
                     "io.distsync.error",
                     "io.distsync.internal.log",

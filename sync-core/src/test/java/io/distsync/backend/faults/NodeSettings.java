@@ -34,6 +34,7 @@ record NodeSettings(Map<Setting, String> values) {
         LISTENER_ADDRESS,
         QUOTA_BYTES,
         DISCARD_LOG_FROM,
+        RESTORE_FILE,
         /** The directory of the member's certificates. */
         TLS
     }

@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ final class MemberDirectory implements AutoCloseable {
     static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
 
     private static final String IDENTITY = "identity";
+    private static final String LOCK = "lock";
     private static final int FORMAT = 1;
 
     /** The directories in use in this JVM. On POSIX, closing a second channel would release the first one's lock. */
@@ -55,6 +57,38 @@ final class MemberDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Keeps members from starting in a directory until the result is closed. The call writes nothing, so it also works on a
+     * read-only disk.
+     *
+     * @throws IOException if a member is running in the directory
+     */
+    static Closeable lockForReading(Path directory) throws IOException {
+        Path path = directory.toRealPath();
+        IOException inUse = new IOException("a running member uses the directory; stop it first");
+        if (!OPEN.add(path)) {
+            throw inUse;
+        }
+        FileChannel channel = null;
+        try {
+            // A copy of a directory may lack the file, and then no member runs in it.
+            channel = Files.exists(path.resolve(LOCK)) ? FileChannel.open(path.resolve(LOCK)) : null;
+            if (channel != null && channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+                throw inUse;
+            }
+        } catch (IOException | RuntimeException e) {
+            unlock(path, channel);
+            throw e;
+        }
+        FileChannel held = channel;
+        return () -> unlock(path, held);
+    }
+
+    private static void unlock(Path path, @Nullable FileChannel lock) {
+        IOUtils.cleanup(null, lock);
+        OPEN.remove(path);
+    }
+
     static @Nullable Identity readIdentity(Path directory) throws IOException {
         Path file = directory.resolve(IDENTITY);
         if (Files.notExists(file)) {
@@ -69,7 +103,7 @@ final class MemberDirectory implements AutoCloseable {
     }
 
     private void acquireLock() throws IOException {
-        lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        lock = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {
             throw locked(path);
         }
@@ -178,7 +212,6 @@ final class MemberDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        IOUtils.cleanup(null, lock);
-        OPEN.remove(path);
+        unlock(path, lock);
     }
 }

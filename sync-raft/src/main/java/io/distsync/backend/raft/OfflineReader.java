@@ -4,11 +4,14 @@ import io.distsync.backend.Page;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.IOUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,40 +20,51 @@ final class OfflineReader {
 
     private static final Logger log = LoggerFactory.getLogger(OfflineReader.class);
 
+    private final Path storage;
     private final Topics topics;
-    private final long snapshotIndex;
+    private final TermIndex snapshot;
 
     /** The entries that no later entry has reported as committed yet. */
     private final Deque<LogEntryProto> unconfirmed = new ArrayDeque<>();
 
-    private OfflineReader(StateSnapshot snapshot, long snapshotIndex) {
-        this.topics = new Topics(snapshot);
-        this.snapshotIndex = snapshotIndex;
+    private TermIndex end;
+    private @Nullable Instant lastWritten;
+
+    /**
+     * The state after all entries of a log.
+     *
+     * @param end the last entry
+     * @param lastWritten the leader's wall clock in the last proposal, or {@code null} if the snapshot contains that proposal
+     * @param unconfirmed the number of proposals that the member does not know to be committed
+     */
+    record WholeLog(
+            Topics topics, TermIndex end, @Nullable Instant lastWritten, long unconfirmed) {}
+
+    private OfflineReader(Path storage) throws IOException {
+        MemberDirectory.checkLogExists(storage);
+        Optional<Path> file = new SnapshotFiles(storage).findLatest();
+        this.storage = storage;
+        this.topics = new Topics(file.isPresent() ? SnapshotFiles.read(file.get()) : StateSnapshot.EMPTY);
+        this.snapshot = file.map(SnapshotFiles::positionOf).orElse(TermIndex.valueOf(0, -1));
+        this.end = snapshot;
     }
 
-    /** Returns the entries of a topic. The page has {@code more} if the replay ended at a damaged log entry. */
+    /** Returns the committed entries of a topic. The page has {@code more} if the replay ended at a damaged log entry. */
     static Page read(Path directory, String topic) {
         try {
             Identity identity = MemberDirectory.readIdentity(directory);
             FormedCluster cluster = identity == null ? null : identity.cluster();
-            if (cluster != null) {
-                MemberDirectory.checkLogExists(cluster.storage(directory));
-            }
-            return cluster == null ? Page.NOTHING : replay(cluster.storage(directory), topic);
+            return cluster == null ? Page.NOTHING : new OfflineReader(cluster.storage(directory)).read(topic);
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "cannot read the Raft directory " + directory + ": " + e.getMessage(), IOUtils.asIOException(e));
         }
     }
 
-    private static Page replay(Path storage, String topic) throws IOException {
-        Optional<Path> file = new SnapshotFiles(storage).findLatest();
-        OfflineReader reader = file.isPresent()
-                ? new OfflineReader(SnapshotFiles.read(file.get()), SnapshotFiles.indexOf(file.get()))
-                : new OfflineReader(StateSnapshot.EMPTY, -1);
+    private Page read(String topic) throws IOException {
         try {
-            new LogFiles(storage).forEach(reader.snapshotIndex, reader::accept);
-            return reader.topics.entries(topic);
+            replayConfirmed();
+            return topics.entries(topic);
         } catch (DamageException damage) {
             if (damage.entryIndex() < 0) {
                 throw damage;
@@ -62,20 +76,47 @@ final class OfflineReader {
                             topic,
                             damage.entryIndex(),
                             damage.getMessage());
-            Page intact = reader.topics.entries(topic);
+            Page intact = topics.entries(topic);
             return new Page(intact.head(), intact.entries(), true);
         }
     }
 
+    /**
+     * Applies the whole log. A member learns of a commit after the client does, so the unconfirmed entries may be acknowledged
+     * ones. Each log is a history that some leader has ordered, so the state is consistent either way.
+     */
+    static WholeLog readWholeLog(Path storage) throws IOException {
+        OfflineReader reader = new OfflineReader(storage);
+        reader.replayConfirmed();
+        reader.applyUpTo(new AppliedMark(storage).read());
+        int unconfirmed = reader.unconfirmed.size();
+        reader.applyUpTo(Long.MAX_VALUE);
+        return new WholeLog(reader.topics, reader.end, reader.lastWritten, unconfirmed);
+    }
+
+    private void replayConfirmed() throws IOException {
+        new LogFiles(storage).forEach(snapshot.getIndex(), this::accept);
+    }
+
+    /** A crash during the installation of a snapshot leaves the old log, whose entries of an earlier term were never committed. */
     private void accept(LogEntryProto entry) {
-        if (entry.hasStateMachineLogEntry() && entry.getIndex() > snapshotIndex) {
+        if (entry.getIndex() <= snapshot.getIndex() || entry.getTerm() < snapshot.getTerm()) {
+            return;
+        }
+        end = TermIndex.valueOf(entry);
+        if (entry.hasStateMachineLogEntry()) {
             unconfirmed.add(entry);
         } else if (entry.hasMetadataEntry()) {
-            long committed = entry.getMetadataEntry().getCommitIndex();
-            while (!unconfirmed.isEmpty() && unconfirmed.element().getIndex() <= committed) {
-                LogEntryProto next = unconfirmed.remove();
-                topics.apply(next.getTerm(), next.getIndex(), LogRecord.of(next));
-            }
+            applyUpTo(entry.getMetadataEntry().getCommitIndex());
+        }
+    }
+
+    private void applyUpTo(long index) {
+        while (!unconfirmed.isEmpty() && unconfirmed.element().getIndex() <= index) {
+            LogEntryProto next = unconfirmed.remove();
+            LogRecord content = LogRecord.of(next);
+            topics.apply(next.getTerm(), next.getIndex(), content);
+            lastWritten = Instant.ofEpochMilli(content.wallMillis());
         }
     }
 }

@@ -54,6 +54,10 @@ enum RaftLogEvent implements DocumentedLogEvent {
             "sync.raft.offline_read_incomplete",
             Level.WARN,
             "an offline read stopped at a damaged log entry and lacks the later changes"),
+    EXPORTED(
+            "sync.raft.exported",
+            Level.WARN,
+            "a backup was written from a stopped member's directory; it may lack the latest commits"),
     HISTORY_TRIMMED(
             "sync.raft.history_trimmed",
             Level.WARN,

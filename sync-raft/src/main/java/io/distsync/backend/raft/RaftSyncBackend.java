@@ -15,11 +15,14 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backup.BackupSummary;
+import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -80,6 +83,22 @@ public final class RaftSyncBackend implements SyncBackend {
     public static Page readOffline(Path directory, String topic) {
         Limits.checkTopic(topic);
         return OfflineReader.read(directory, topic);
+    }
+
+    /**
+     * Writes a backup from the directory of a stopped member, without changing the directory. {@link SyncBackups#restore} loads
+     * the file into a new cluster, which recovers a cluster that has lost its majority. The call blocks, and holds the whole
+     * state in memory.
+     *
+     * <p>The file has the state after the member's whole log. It therefore contains every commit that this member has stored,
+     * and may contain commits that the cluster never confirmed. It lacks the commits that only other members have stored.
+     *
+     * @param file the file to create or replace, outside of the directory
+     * @throws IOException if a member runs in the directory, if the directory has no data or is damaged, or if the file cannot
+     *     be written
+     */
+    public static BackupSummary exportOffline(Path directory, Path file) throws IOException {
+        return OfflineExport.run(requireNonNull(directory, "directory"), requireNonNull(file, "file"));
     }
 
     @Override

@@ -94,7 +94,11 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     static long indexOf(Path file) {
-        return getTermIndexFromSnapshotFile(file.toFile()).getIndex();
+        return positionOf(file).getIndex();
+    }
+
+    static TermIndex positionOf(Path file) {
+        return getTermIndexFromSnapshotFile(file.toFile());
     }
 
     private static Optional<Path> latestIn(Path directory) throws IOException {

@@ -12,7 +12,7 @@
  *       the {@code Quota}. {@code LeaderDuties} adds the leader's own commands.
  *   <li>Membership: {@code Discovery} follows the {@code BootstrapRule}, and the leader runs {@code MembershipChanges}.
  *   <li>Operations: {@code RaftStoreAdmin} lists and loads topics. {@code RaftInventory} describes the members through {@code
- *       MemberCalls}. {@code OfflineReader} reads the directory of a stopped member.
+ *       MemberCalls}. {@code OfflineExport} backs up the directory of a stopped member.
  *   <li>Server: {@code Supervisor} runs a {@code RatisServer} in a {@code MemberDirectory}, behind a {@code PortGuard}.
  *       {@code Recovery} checks the files first. {@code DiskWatch} and {@code StateWatch} report problems.
  * </ul>

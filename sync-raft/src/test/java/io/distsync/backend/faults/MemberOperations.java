@@ -53,6 +53,16 @@ interface MemberOperations {
 
     void addMember(String name, String address);
 
+    void transferLeadership(String name);
+
+    /** Returns the state of each member in the inventory, in the order of their names. */
+    List<String> memberStates();
+
+    /** Writes a backup, and returns the number of its entries. */
+    long backUp(String file);
+
+    void raiseEpoch(long minimum);
+
     /** Makes the commits of a {@link StoredSample} and returns their outcomes. A second call retries them. */
     List<String> writeSample(String name);
 

@@ -46,7 +46,7 @@ class OperationsTest {
                     "Upgrading with Jackson settings"),
             raft("upgrade", RaftProcedures::upgrade, "Restarting or upgrading the members"),
             raft("restart", RaftProcedures::restart, "Restarting or upgrading the members"),
-            raft("three voters", RaftProcedures::backUpAndRestore, "Backing up the cluster", "Restoring the cluster"),
+            raft("three voters", RaftProcedures::recoverFromLostMajority, "Recovering from a lost majority"),
             raft("three voters", RaftProcedures::rotateCertificates, "Rotating certificates"),
             raft("to three", RaftProcedures::grow, "Growing from one node", "Adding a voter"),
             raft("the fourth", RaftProcedures::addVoter, "Adding a voter"),

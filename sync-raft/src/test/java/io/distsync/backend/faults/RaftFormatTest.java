@@ -2,7 +2,16 @@ package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.ProcessCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.Entry;
+import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.backup.RestoreOptions;
+import io.distsync.backup.SyncBackups;
+import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.io.IOException;
@@ -64,6 +73,70 @@ class RaftFormatTest {
             cluster.restart("a", NEW);
 
             assertThat(write(cluster, "a").epoch()).isGreaterThan(epoch);
+        }
+    }
+
+    @Test
+    @DisplayName("A15: beside an earlier release, a member lists and backs up but does not restore, and can be rolled back")
+    void mixedClusterIsBackedUpButNotRestored() {
+        try (ProcessCluster cluster = new ProcessCluster(directory, MemberNetwork.direct("a", "b"))) {
+            cluster.startAll(OLD);
+            write(cluster, "a");
+            cluster.restart("a", NEW);
+            MemberOperations upgraded = cluster.on("a");
+            eventually("a leads").until(() -> {
+                if (cluster.awaitLeader().equals("b")) {
+                    cluster.restart("b", OLD);
+                }
+                return cluster.awaitLeader().equals("a");
+            });
+            assertBacksUpButDoesNotRestore(upgraded);
+
+            eventually("b leads").until(() -> {
+                if (cluster.awaitLeader().equals("a")) {
+                    upgraded.transferLeadership("b");
+                }
+                return "b".equals(upgraded.status().leader());
+            });
+            assertBacksUpButDoesNotRestore(upgraded);
+            eventually("the earlier release keeps its role")
+                    .untilAsserted(() -> assertThatThrownBy(() -> upgraded.transferLeadership("a"))
+                            .isInstanceOf(NotAppliedException.class)
+                            .hasMessageContaining("member 'b' runs an earlier release"));
+
+            cluster.restart("a", OLD);
+            write(cluster, "a");
+        }
+    }
+
+    private void assertBacksUpButDoesNotRestore(MemberOperations member) {
+        eventually("both members are listed").until(member::memberStates, List.of("up", "outdated")::equals);
+        assertThat(member.backUp(directory.resolve("backup").toString())).isEqualTo(1);
+        eventually("the restore is refused").untilAsserted(() -> assertThatThrownBy(() -> member.raiseEpoch(1))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("until all its members are upgraded"));
+    }
+
+    @Test
+    @DisplayName("A19: the directory of a killed member of the earlier release is exported with its last commit")
+    void directoryOfTheEarlierReleaseIsExported() throws IOException {
+        Path file = directory.resolve("backup");
+        try (ProcessCluster cluster = new ProcessCluster(directory, MemberNetwork.direct("a"));
+                SyncBackend target = LocalSyncBackend.create()) {
+            cluster.startAll(OLD);
+            write(cluster, "a");
+            cluster.purgeLogs(cluster.names());
+            Version last = write(cluster, "a");
+            assertThatThrownBy(() -> RaftSyncBackend.exportOffline(cluster.directory("a"), file))
+                    .hasMessageContaining("a running member");
+            cluster.kill(cluster.names());
+
+            RaftSyncBackend.exportOffline(cluster.directory("a"), file);
+
+            SyncBackups.of(target).restore(file, RestoreOptions.defaults());
+            assertThat(target.read("topic", Selection.first("", 10)).toCompletableFuture().join().entries())
+                    .extracting(Entry::version)
+                    .containsExactly(last);
         }
     }
 

@@ -9,23 +9,29 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backend.raft.StateHash;
+import io.distsync.backup.SyncBackups;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -212,6 +218,34 @@ public final class RaftMemberProcess implements MemberOperations {
     @Override
     public void addMember(String name, String address) {
         backend.addMember(name, address).toCompletableFuture().join();
+    }
+
+    @Override
+    public void transferLeadership(String name) {
+        backend.transferLeadership(name, status().term()).toCompletableFuture().join();
+    }
+
+    @Override
+    public List<String> memberStates() {
+        List<String> states = new ArrayList<>(); // without a lambda, whose signature an older release could not load
+        for (Resource member : backend.inventory(CALL_TIMEOUT).list(ResourceQuery.defaults()).resources()) {
+            states.add(String.valueOf(member.details().get("state")));
+        }
+        return states;
+    }
+
+    @Override
+    public long backUp(String file) {
+        try {
+            return SyncBackups.of(backend).backUp(Path.of(file)).entries();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void raiseEpoch(long minimum) {
+        backend.admin().orElseThrow().raiseEpoch(minimum).toCompletableFuture().join();
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.backend.faults.NodeSettings.Setting;
+import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.testsupport.net.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,22 +42,24 @@ final class RaftProcedures {
         restartLeaderFirst(cluster);
     }
 
-    static void backUpAndRestore(RaftDeployment cluster) throws IOException {
+    /** The survivor has led, so it holds every acknowledged commit, and the history permits no loss. */
+    static void recoverFromLostMajority(RaftDeployment cluster) throws IOException {
         cluster.form();
-        cluster.stopAll();
-        long backedUp = System.nanoTime();
+        compact(cluster);
+        cluster.awaitWork();
+        String survivor = cluster.leader();
         for (String name : FOUNDERS) {
-            Deployment.copy(cluster.directory(name), cluster.path("backup").resolve(name));
+            if (!name.equals(survivor)) {
+                cluster.kill(name);
+                cluster.discard(cluster.directory(name));
+            }
         }
-        cluster.start(FOUNDERS);
-
-        cluster.stopAll();
-        for (String name : FOUNDERS) {
-            cluster.discard(cluster.directory(name));
-            Deployment.copy(cluster.path("backup").resolve(name), cluster.directory(name));
-        }
-        cluster.history().permitLoss(backedUp, System.nanoTime());
-        cluster.start(FOUNDERS);
+        cluster.kill(survivor);
+        Path file = cluster.path("survivor.backup");
+        RaftSyncBackend.exportOffline(cluster.directory(survivor), file);
+        cluster.discard(cluster.directory(survivor));
+        FOUNDERS.forEach(name -> cluster.configure(name, Setting.RESTORE_FILE, file));
+        cluster.form();
     }
 
     /** Afterwards the founder returns with a log that the others have compacted, as after any longer maintenance. */

@@ -101,6 +101,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.raft.cluster", "distsync"),
             Map.entry("sync.raft.directory", "none"),
             Map.entry("sync.raft.election-timeout", "400ms"),
+            Map.entry("sync.raft.export-file", "none"),
             Map.entry("sync.raft.listener-address", "none"),
             Map.entry("sync.raft.max-pending", "10000"),
             Map.entry("sync.raft.quota", "none"),
