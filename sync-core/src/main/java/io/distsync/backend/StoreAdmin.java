@@ -2,6 +2,7 @@ package io.distsync.backend;
 
 import io.distsync.version.Version;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -76,4 +77,12 @@ public interface StoreAdmin {
      * minimum is as durable as a commit.
      */
     CompletionStage<Void> raiseEpoch(long minimum);
+
+    /**
+     * Returns the highest epoch that the store remembers apart from its topics: that of a dropped topic, or a raised minimum. A
+     * backup needs it if a clock has been ahead. The default is 0, which leaves the backup to rely on the wall clock.
+     */
+    default CompletionStage<Long> readEpochFloor() {
+        return CompletableFuture.completedFuture(0L);
+    }
 }

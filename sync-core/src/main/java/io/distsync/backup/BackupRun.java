@@ -51,7 +51,9 @@ final class BackupRun {
         rules.all().forEach(rule -> total.add(copyTopicsOf(rule)));
         total.add(copyAll("", topic -> rules.of(topic).isEmpty(), Optional::empty));
         requireNoUnfinishedRestore();
-        total.includeEpoch(store.wallMillis()); // covers the tokens of topics that the store has dropped
+        // These two cover the tokens of topics that the store has dropped.
+        total.includeEpoch(store.wallMillis());
+        total.includeEpoch(store.call(store.admin()::readEpochFloor));
         BackupSummary summary = writer.finish(total, store.time().epochMillis());
         LogEvent.BACKUP_WRITTEN
                 .on(log)

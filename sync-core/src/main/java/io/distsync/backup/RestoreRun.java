@@ -104,6 +104,10 @@ final class RestoreRun {
                 progress.report(new BackupProgress(Phase.WAITING_FOR_NODE, 0, 0, summary.fileBytes()));
                 store.pause(POLL_INTERVAL);
             } else if (marker.state() == RestoreState.UNFINISHED || isStillEmpty(target)) {
+                // A store that cannot restore refuses this request before it has a marker. A store in memory would also
+                // visit
+                // all topics again for each higher epoch that it loads.
+                raiseEpoch(summary);
                 mayHaveWritten = true;
                 marker.claim(store, summary.id(), leaseId);
             }
@@ -147,8 +151,7 @@ final class RestoreRun {
                 loader.load(position -> step(Phase.LOADING, position, summary));
                 awaitLeases(leasesEndNanos, summary);
                 loader.audit(position -> step(Phase.CONFIRMING, position, summary));
-                long epoch = Math.max(Math.max(summary.highestEpoch() + 1, options.minimumEpoch()), store.wallMillis());
-                store.call(() -> store.admin().raiseEpoch(epoch));
+                raiseEpoch(summary);
                 marker.complete(store);
                 return true;
             } catch (OvertakenException lostLease) {
@@ -164,6 +167,17 @@ final class RestoreRun {
                 }
             }
         }
+    }
+
+    /**
+     * If the epochs of the file are in the future, the wall clock does not exceed those that the old cluster has opened since the
+     * backup. It has opened at most one for each millisecond, so the age of the backup is added.
+     */
+    private void raiseEpoch(BackupSummary summary) {
+        long now = store.wallMillis();
+        long age = Math.max(1, now - summary.finished().toEpochMilli());
+        long epoch = Math.max(Math.max(summary.highestEpoch() + age, options.minimumEpoch()), now);
+        store.call(() -> store.admin().raiseEpoch(epoch));
     }
 
     private void awaitLeases(long endNanos, BackupSummary summary) {

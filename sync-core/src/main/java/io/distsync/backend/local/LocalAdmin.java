@@ -62,6 +62,12 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
     }
 
     @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return CompletableFuture.completedFuture(
+                Math.max(topics.epochs().opened(), topics.epochs().dropped()));
+    }
+
+    @Override
     public CompletionStage<Void> raiseEpoch(long minimum) {
         topics.raiseEpoch(minimum);
         return CompletableFuture.completedFuture(null);

@@ -71,6 +71,11 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
         return backend.callIfOpen(() -> admin.raiseEpoch(minimum));
     }
 
+    @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return backend.callIfOpen(admin::readEpochFloor);
+    }
+
     private static void checkLimit(int limit) {
         if (limit < 1 || limit > Limits.MAX_PAGE) {
             throw new IllegalArgumentException("limit of a page must be 1 to " + Limits.MAX_PAGE + ", but is " + limit);

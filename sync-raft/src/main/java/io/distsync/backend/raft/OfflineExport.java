@@ -62,7 +62,8 @@ final class OfflineExport {
         try (Closeable lock = MemberDirectory.lockForReading(directory)) {
             Identity identity = MemberDirectory.readIdentity(directory);
             FormedCluster cluster = identity == null ? null : identity.cluster();
-            OfflineReader.WholeLog state = cluster == null ? null : OfflineReader.readWholeLog(cluster.storage(directory));
+            OfflineReader.WholeLog state =
+                    cluster == null ? null : OfflineReader.readWholeLog(cluster.storage(directory));
             if (state == null || state.topics().index() < 0) {
                 throw new IOException("it holds no data of a cluster");
             }

@@ -37,8 +37,7 @@ final class OfflineReader {
      * @param lastWritten the leader's wall clock in the last proposal, or {@code null} if the snapshot contains that proposal
      * @param unconfirmed the number of proposals that the member does not know to be committed
      */
-    record WholeLog(
-            Topics topics, TermIndex end, @Nullable Instant lastWritten, long unconfirmed) {}
+    record WholeLog(Topics topics, TermIndex end, @Nullable Instant lastWritten, long unconfirmed) {}
 
     private OfflineReader(Path storage) throws IOException {
         MemberDirectory.checkLogExists(storage);

@@ -95,6 +95,11 @@ final class RaftStoreAdmin implements StoreAdmin {
         return isolate(writeIfUpgraded(new Command.RaiseEpoch(minimum)).thenAccept(opened -> {}));
     }
 
+    @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return isolate(store.current().thenApply(current -> current.topics().epochFloor()));
+    }
+
     /** A member of format 1 would stop at the command. */
     private <R> CompletionStage<R> writeIfUpgraded(Command<R> command) {
         if (upgraded) {

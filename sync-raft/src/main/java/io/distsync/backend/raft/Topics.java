@@ -307,6 +307,12 @@ final class Topics {
                 && other.epoch() != (count == 0 ? 0 : epochs.get(count - 1).epoch());
     }
 
+    /** Implements {@link io.distsync.backend.StoreAdmin#readEpochFloor}. */
+    long epochFloor() {
+        Epochs current = stores.epochs();
+        return Math.max(current.opened(), current.dropped());
+    }
+
     int format() {
         return Format.of(epochs);
     }

@@ -77,7 +77,8 @@ class RaftFormatTest {
     }
 
     @Test
-    @DisplayName("A15: beside an earlier release, a member lists and backs up but does not restore, and can be rolled back")
+    @DisplayName(
+            "A15: beside an earlier release, a member lists and backs up but does not restore, and can be rolled back")
     void mixedClusterIsBackedUpButNotRestored() {
         try (ProcessCluster cluster = new ProcessCluster(directory, MemberNetwork.direct("a", "b"))) {
             cluster.startAll(OLD);
@@ -112,9 +113,10 @@ class RaftFormatTest {
     private void assertBacksUpButDoesNotRestore(MemberOperations member) {
         eventually("both members are listed").until(member::memberStates, List.of("up", "outdated")::equals);
         assertThat(member.backUp(directory.resolve("backup").toString())).isEqualTo(1);
-        eventually("the restore is refused").untilAsserted(() -> assertThatThrownBy(() -> member.raiseEpoch(1))
-                .isInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("until all its members are upgraded"));
+        eventually("the restore is refused")
+                .untilAsserted(() -> assertThatThrownBy(() -> member.raiseEpoch(1))
+                        .isInstanceOf(NotAppliedException.class)
+                        .hasMessageContaining("until all its members are upgraded"));
     }
 
     @Test
@@ -134,7 +136,10 @@ class RaftFormatTest {
             RaftSyncBackend.exportOffline(cluster.directory("a"), file);
 
             SyncBackups.of(target).restore(file, RestoreOptions.defaults());
-            assertThat(target.read("topic", Selection.first("", 10)).toCompletableFuture().join().entries())
+            assertThat(target.read("topic", Selection.first("", 10))
+                            .toCompletableFuture()
+                            .join()
+                            .entries())
                     .extracting(Entry::version)
                     .containsExactly(last);
         }

@@ -228,7 +228,8 @@ public final class RaftMemberProcess implements MemberOperations {
     @Override
     public List<String> memberStates() {
         List<String> states = new ArrayList<>(); // without a lambda, whose signature an older release could not load
-        for (Resource member : backend.inventory(CALL_TIMEOUT).list(ResourceQuery.defaults()).resources()) {
+        for (Resource member :
+                backend.inventory(CALL_TIMEOUT).list(ResourceQuery.defaults()).resources()) {
             states.add(String.valueOf(member.details().get("state")));
         }
         return states;

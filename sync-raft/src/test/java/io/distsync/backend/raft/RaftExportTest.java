@@ -58,7 +58,8 @@ class RaftExportTest {
             lost.forEach(old::erase);
             Map<Path, String> files = contents(old.directory(name));
 
-            assertThat(RaftSyncBackend.exportOffline(old.directory(name), file()).entries())
+            assertThat(RaftSyncBackend.exportOffline(old.directory(name), file())
+                            .entries())
                     .isEqualTo(2);
 
             assertThat(contents(old.directory(name))).isEqualTo(files);
@@ -69,7 +70,8 @@ class RaftExportTest {
             RaftSyncBackend other = fresh.member("y");
             assertThat(retrying(() -> other.read(TestCluster.TOPIC, Selection.first("", 10))))
                     .isEqualTo(before);
-            assertThat(put(other, "new", "3").epoch()).isGreaterThan(before.head().epoch());
+            assertThat(put(other, "new", "3").epoch())
+                    .isGreaterThan(before.head().epoch());
             fresh.awaitConvergence();
         }
     }
@@ -115,7 +117,8 @@ class RaftExportTest {
         long index = cluster.group("a").topics().index();
         cluster.stop("a");
         Path directory = cluster.directory("a");
-        FormedCluster formed = requireNonNull(requireNonNull(MemberDirectory.readIdentity(directory)).cluster());
+        FormedCluster formed = requireNonNull(
+                requireNonNull(MemberDirectory.readIdentity(directory)).cluster());
         new LogFiles(formed.storage(directory)).discardFrom(index + 1);
     }
 
@@ -141,10 +144,12 @@ class RaftExportTest {
     }
 
     @Test
-    @DisplayName("A20: tokens after a restore exceed those from a clock that was ahead, even if their topic was dropped")
+    @DisplayName(
+            "A20: tokens after a restore exceed those from a clock that was ahead, even if their topic was dropped")
     void restoreExceedsTheEpochsOfAClockThatWasAhead() throws IOException {
         TestClock clock = TestClock.running();
-        try (TestCluster old = new TestCluster("a").with(builder -> builder.time(clock)).startAll()) {
+        try (TestCluster old =
+                new TestCluster("a").with(builder -> builder.time(clock)).startAll()) {
             RaftSyncBackend member = old.member("a");
             clock.jumpWallClock(Duration.ofDays(3_650));
             TopicOptions idle = TopicOptions.defaults().withIdleMillis(1_000);
@@ -158,13 +163,14 @@ class RaftExportTest {
             assertThat(SyncBackups.of(member).backUp(file()).highestEpoch()).isGreaterThanOrEqualTo(token.epoch());
             old.stop("a");
             RaftSyncBackend.exportOffline(old.directory("a"), file());
-            Version afterTheBackup = put(old.start("a"), "key", "a restart opens a further epoch");
+            old.start("a"); // opens a further epoch
+            long afterTheBackup = old.group("a").topics().lineage().epoch();
 
             try (TestCluster fresh = new TestCluster("a").startAll()) {
                 SyncBackups.of(fresh.member("a")).restore(file(), NO_WAIT);
 
                 assertThat(put(fresh.member("a"), "key", "restored").epoch())
-                        .isGreaterThan(afterTheBackup.epoch())
+                        .isGreaterThan(afterTheBackup)
                         .isGreaterThan(token.epoch());
             }
         }

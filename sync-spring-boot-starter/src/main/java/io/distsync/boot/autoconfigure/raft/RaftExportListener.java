@@ -40,9 +40,12 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
         if (file.get().isBlank()) {
             throw new InvalidSyncPropertyException(PROPERTY, file.get(), "must not be empty");
         }
-        if (!ClassUtils.isPresent("io.distsync.backend.raft.RaftSyncBackend", event.getSpringApplication().getClassLoader())) {
+        if (!ClassUtils.isPresent(
+                "io.distsync.backend.raft.RaftSyncBackend",
+                event.getSpringApplication().getClassLoader())) {
             throw new SyncConfigurationException(
-                    PROPERTY + " is set, but the application has no Raft mode", "Add the dependency io.distsync:sync-raft.");
+                    PROPERTY + " is set, but the application has no Raft mode",
+                    "Add the dependency io.distsync:sync-raft.");
         }
         export(binder.bindOrCreate("sync.raft", SyncRaftProperties.class).determineDirectory(), file.get());
         System.exit(0);

@@ -35,7 +35,8 @@ class RaftExportListenerTest {
     @Test
     @FullBuildTest
     void applicationExportsAndExitsWithoutStarting() throws IOException, InterruptedException {
-        try (RaftSyncBackend member = RaftSyncBackend.builder(directory.resolve("a")).build();
+        try (RaftSyncBackend member =
+                        RaftSyncBackend.builder(directory.resolve("a")).build();
                 SyncService service = SyncService.using(member)) {
             service.send(Topic.of("greeting", String.class), "hello");
 
@@ -85,7 +86,9 @@ class RaftExportListenerTest {
         }
 
         public static void main(String[] arguments) {
-            new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments);
+            new SpringApplicationBuilder(Application.class)
+                    .web(WebApplicationType.NONE)
+                    .run(arguments);
         }
     }
 }
