@@ -14,6 +14,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.version.Version;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,15 @@ record RestoreMarker(
             Pattern.compile("\"(unfinished|complete) 1 ([0-9a-f-]{36}) ([1-9][0-9]{0,8})\"");
 
     static RestoreMarker read(StoreRequests store) {
-        Page page = store.peek(TOPIC, Selection.keys(STATE, IMPORTER), StoreAccess.PAGE_BYTES);
+        return store.call(() -> read(store.admin()));
+    }
+
+    static CompletionStage<RestoreMarker> read(StoreAdmin admin) {
+        return admin.peek(TOPIC, Selection.keys(STATE, IMPORTER), StoreAccess.PAGE_BYTES)
+                .thenApply(RestoreMarker::of);
+    }
+
+    private static RestoreMarker of(Page page) {
         String importer = find(page, IMPORTER).map(Entry::leaseId).orElse(null);
         Entry stored = find(page, STATE).orElse(null);
         if (stored == null) {

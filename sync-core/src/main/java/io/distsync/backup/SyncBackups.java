@@ -8,6 +8,7 @@ import io.distsync.codec.JacksonCodec;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -195,6 +197,11 @@ public final class SyncBackups {
         try (StoreRequests store = connect()) {
             return RestoreMarker.read(store).state();
         }
+    }
+
+    /** Reads the {@link #restoreState()} without blocking. Makes one attempt, under the rules of {@link SyncBackend}. */
+    public CompletionStage<RestoreState> restoreStateAsync() {
+        return RestoreMarker.read(new StoreAccess(backend, timeout).admin()).thenApply(RestoreMarker::state);
     }
 
     /**

@@ -211,6 +211,12 @@ public enum LogEvent implements DocumentedLogEvent {
     RESTORE_STARTED("sync.restore.started", Level.INFO, "this node imports a backup, or takes over an import"),
     RESTORE_WAITING("sync.restore.waiting", Level.INFO, "another node imports the backup"),
     RESTORE_COMPLETED("sync.restore.completed", Level.INFO, "the restored store is ready for use"),
+    RESTORE_REQUESTED("sync.restore.requested", Level.INFO, "the start waits for the restore of `sync.restore.file`"),
+    RESTORE_PROGRESS("sync.restore.progress", Level.INFO, "the phase and the progress of a restore at startup"),
+    RESTORE_NOT_REPEATED(
+            "sync.restore.not_repeated", Level.WARN, "the restore is complete, but `sync.restore.file` is still set"),
+    RESTORE_UNFINISHED(
+            "sync.restore.unfinished", Level.ERROR, "the store has an unfinished restore; the node refuses all calls"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
     SHARDS_LEASE_LOST(
             "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),

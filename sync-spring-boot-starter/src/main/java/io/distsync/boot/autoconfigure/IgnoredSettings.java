@@ -24,6 +24,7 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Finds the {@code sync.*} settings that have no effect. {@link #rules()} lists the settings of the parts that are not in
@@ -153,6 +154,10 @@ final class IgnoredSettings {
                 new Rule(isUnused("circuit-breaker"), "circuit-breaker", otherMode),
                 new Rule(isUnused("heartbeat") && !hasBreaker && !hasCacheRedis, "heartbeat", otherMode),
                 new Rule((isUnused("prefix") || (isStarter && !isModeSet)) && !hasCacheRedis, "prefix", otherMode),
+                new Rule(
+                        !StringUtils.hasText(context.getEnvironment().getProperty("sync.restore.file")),
+                        "restore",
+                        "sync.restore.file is not set"),
                 new Rule(!imports, "config", "spring.config.import has no sync: location"),
                 new Rule(
                         propertiesBeans("sync.registry-").isEmpty(),

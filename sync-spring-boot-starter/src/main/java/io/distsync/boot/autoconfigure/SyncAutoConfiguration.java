@@ -11,6 +11,8 @@ import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.breaker.BackendGuard;
 import io.distsync.boot.internal.breaker.CircuitBreakerConfiguration;
 import io.distsync.boot.internal.injection.InjectionConfiguration;
+import io.distsync.boot.internal.restore.RestoreConfiguration;
+import io.distsync.boot.internal.restore.RestoreGuard;
 import io.distsync.codec.Codec;
 import io.distsync.time.TimeSource;
 import org.springframework.aot.hint.MemberCategory;
@@ -48,6 +50,7 @@ import org.springframework.context.annotation.Import;
     ModeConfiguration.class,
     RecipeConfiguration.class,
     CircuitBreakerConfiguration.class,
+    RestoreConfiguration.class,
     InjectionConfiguration.class
 })
 @RegisterReflection(classes = SyncModeEditor.class, memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
@@ -70,6 +73,7 @@ public final class SyncAutoConfiguration {
             SyncJsonProperties json,
             SyncThreadProperties threads,
             SyncBackend backend,
+            RestoreGuard restore,
             ObjectProvider<BackendGuard> guard,
             TimeSource time,
             ObjectProvider<Codec> codec,
@@ -79,10 +83,11 @@ public final class SyncAutoConfiguration {
             ConfigurableApplicationContext context) {
         boolean isModeForgotten = !ModeProviders.isSet(context.getEnvironment())
                 && StoreOrigin.of(context.getBeanFactory()) == StoreOrigin.STARTER;
+        SyncBackend checked = restore.guard(backend);
         SyncService.Builder builder = SyncService.builder(
                         isModeForgotten
-                                ? new DefaultModeBackend(backend)
-                                : guard.getIfAvailable(() -> BackendGuard.NONE).guard(backend))
+                                ? new DefaultModeBackend(checked)
+                                : guard.getIfAvailable(() -> BackendGuard.NONE).guard(checked))
                 .time(time)
                 .timeout(properties.timeout())
                 .shutdownGrace(properties.shutdownGrace())

@@ -102,6 +102,7 @@ class RuntimeHintsTest {
             TestPropertyValues.of(
                             "sync.mode=kafka",
                             "sync.registry.register=true",
+                            "management.endpoint.syncbackup.access=unrestricted",
                             "sync.shards.groups.tenants.count=4",
                             "management.endpoints.web.exposure.include=*")
                     .applyTo(context);
@@ -154,6 +155,7 @@ class RuntimeHintsTest {
                         // Strings, lists and maps.
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsString",
+                        "Download tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
                         // Cached values, which each application must register itself.
@@ -325,6 +327,8 @@ class RuntimeHintsTest {
                 .hasSizeGreaterThan(10)
                 .allSatisfy(this::assertBindingHints);
         assertBindingHints(SyncStatus.ListenerStatus.class);
+        assertBindingHints(CODE.get("io.distsync.boot.autoconfigure.backup.SyncBackupEndpoint$Backup")
+                .reflect());
     }
 
     @Test

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.distsync.admin.Action;
 import io.distsync.admin.SyncAdmin;
-import java.security.Principal;
+import io.distsync.boot.internal.OperatorName;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -56,17 +56,9 @@ final class SyncAdminEndpointActions {
             arguments.compute("confirm", (name, absent) -> confirm);
             admin.perform(
                     new Action(kind, id, action, requireNonNullElse(target, ""), expected, arguments),
-                    actor(security, actor),
+                    OperatorName.of(security.getPrincipal(), actor),
                     requireNonNullElse(reason, ""));
             return AdminResponses.ok(Map.of("outcome", "applied"));
         });
-    }
-
-    private static String actor(SecurityContext security, @Nullable String claimed) {
-        Principal user = security.getPrincipal();
-        if (user != null) {
-            return user.getName();
-        }
-        return claimed == null || claimed.isBlank() ? "anonymous" : claimed + " (not authenticated)";
     }
 }

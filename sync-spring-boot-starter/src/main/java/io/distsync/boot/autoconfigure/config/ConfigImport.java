@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.internal.StoreOrigin;
+import io.distsync.boot.internal.restore.StartupRestore;
 import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
@@ -53,6 +54,7 @@ final class ConfigImport {
     private final @Nullable Codec codec;
     private final DocumentSources sources;
     private final EarlyReads earlyReads;
+    private final Optional<StartupRestore> restore;
     private ConfigSnapshot loaded;
     private @Nullable LogLevels logLevels;
     private @Nullable String skipReason;
@@ -78,6 +80,7 @@ final class ConfigImport {
                         == ConfigDataNotFoundAction.IGNORE;
         this.codec = codec;
         this.earlyReads = marker.earlyReads();
+        this.restore = StartupRestore.of(environment);
         this.sources = new DocumentSources(
                 environment.getPropertySources(),
                 marker,
@@ -138,10 +141,16 @@ final class ConfigImport {
                 .toList();
     }
 
-    /** Adds the newest documents that pass the early checks. The types that could validate them are not known yet. */
+    /**
+     * Adds the newest documents that pass the early checks. The types that could validate them are not known yet. Before a
+     * restore, the documents come from its file.
+     */
     void load() {
         EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
-        loaded = read(defaultTimeout(), config -> newest(config, checks::problems));
+        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
+        loaded = restore.filter(requested -> !startup.hasCompleteRestore())
+                .flatMap(pending -> pending.read(topic(), backend -> read(backend, MANDATORY_TIMEOUT, reader)))
+                .orElseGet(() -> read(defaultTimeout(), reader));
         sources.install(LogLevels.without(loaded));
         earlyReads.start();
     }
@@ -170,7 +179,7 @@ final class ConfigImport {
 
     /**
      * Creates the bean through which {@link #catchUp} must read: the application's own service or backend, a backend whose
-     * connection comes from a bean, or a node whose offline copy has no documents.
+     * connection comes from a bean, a node whose offline copy has no documents, or a store that may first be restored.
      *
      * @return the bean, or {@code null} if {@link #load} has read the application's store
      */
@@ -180,7 +189,9 @@ final class ConfigImport {
             return beans.getBean(SyncService.class);
         }
         boolean isEmptyMember = startup.readsOffline() && !isStored(sources.installed());
-        return isEmptyMember || !startup.readsStoreOf(beans) ? beans.getBean(SyncBackend.class) : null;
+        return isEmptyMember || restore.isPresent() || !startup.readsStoreOf(beans)
+                ? beans.getBean(SyncBackend.class)
+                : null;
     }
 
     /**
@@ -350,11 +361,15 @@ final class ConfigImport {
         // The import timeout limits the wait for other processes, not the reading of a copy in memory.
         Duration timeout = startup.readsOffline() ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
         try {
-            return startup.read(TopicName.of(TOPIC_PREFIX, application), backend -> read(backend, timeout, reader));
+            return startup.read(topic(), backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
             skipIfOptional(e);
             return cached();
         }
+    }
+
+    private String topic() {
+        return TopicName.of(TOPIC_PREFIX, application);
     }
 
     private ConfigSnapshot cached() {

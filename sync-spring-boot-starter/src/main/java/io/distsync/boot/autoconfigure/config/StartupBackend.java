@@ -6,9 +6,13 @@ import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.internal.ConnectionWait;
 import io.distsync.boot.internal.RequiredLibraries;
 import io.distsync.boot.internal.StoreOrigin;
+import io.distsync.boot.internal.restore.StartupRestore;
+import io.distsync.error.SyncException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -37,6 +41,15 @@ final class StartupBackend {
         // The auto-configuration reports the missing library, unless the application has its own backend.
         try (SyncBackend empty = LocalSyncBackend.create()) {
             return reader.apply(empty);
+        }
+    }
+
+    /** Returns whether the store is known to have a complete restore. The restore itself reports an unusable store. */
+    boolean hasCompleteRestore() {
+        try {
+            return read(StartupRestore.MARKER_TOPIC, StartupRestore::isComplete);
+        } catch (SyncException | BeansException | UncheckedIOException e) {
+            return false;
         }
     }
 

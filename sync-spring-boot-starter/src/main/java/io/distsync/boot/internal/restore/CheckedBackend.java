@@ -1,0 +1,176 @@
+package io.distsync.boot.internal.restore;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.ChangeListener;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.Subscription;
+import io.distsync.backend.SyncBackend;
+import io.distsync.version.Version;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back all requests and subscriptions until a {@link RestoreCheck} has passed. Afterwards, a request costs one volatile read.
+ * The inventory and the shared level of caches need no check.
+ */
+final class CheckedBackend implements SyncBackend {
+
+    private final SyncBackend backend;
+    private final RestoreCheck check;
+
+    CheckedBackend(SyncBackend backend, RestoreCheck check) {
+        this.backend = backend;
+        this.check = check;
+    }
+
+    @Override
+    public CompletionStage<Page> read(String topic, Selection selection) {
+        return check.hasPassed() ? backend.read(topic, selection) : afterCheck(() -> backend.read(topic, selection));
+    }
+
+    @Override
+    public CompletionStage<CommitResult> commit(Commit commit) {
+        return check.hasPassed() ? backend.commit(commit) : afterCheck(() -> backend.commit(commit));
+    }
+
+    @Override
+    public CompletionStage<History> history(String topic, Version after, int limit) {
+        return check.hasPassed()
+                ? backend.history(topic, after, limit)
+                : afterCheck(() -> backend.history(topic, after, limit));
+    }
+
+    /** A joined transaction reaches the store on another path, so it renews no leases to await the check. */
+    @Override
+    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
+        if (check.hasPassed()) {
+            return backend.keepAlive(leases);
+        }
+        List<Lease> copy = List.copyOf(leases);
+        return afterCheck(() -> backend.keepAlive(copy));
+    }
+
+    private <R> CompletionStage<R> afterCheck(Supplier<CompletionStage<R>> request) {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        CompletionStage<R> reply = turn.thenCompose(passed -> request.get());
+        check.enqueue(turn);
+        return reply;
+    }
+
+    @Override
+    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+        if (check.hasPassed()) {
+            return backend.follow(topic, after, scope, listener);
+        }
+        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener), listener);
+        held.awaitCheck();
+        return held;
+    }
+
+    @Override
+    public Optional<CacheStore> openCacheStore() {
+        return backend.openCacheStore();
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> readClock() {
+        return backend.readClock();
+    }
+
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return backend.admin();
+    }
+
+    @Override
+    public SyncBackend unwrap() {
+        return backend.unwrap();
+    }
+
+    /** A refused store counts as unreachable, so that health and alerts report it. */
+    @Override
+    public BackendInfo info() {
+        BackendInfo info = backend.info();
+        Instant refused = check.refusedSince();
+        if (refused == null) {
+            return info;
+        }
+        Map<String, String> details = new HashMap<>(info.details());
+        details.put("restore", "incomplete");
+        return new BackendInfo(
+                info.name(), info.serializes(), info.maxPayloadBytes(), refused, details, info.broadcast());
+    }
+
+    @Override
+    public void close() {
+        backend.close();
+    }
+
+    /** A subscription that is stale until the check has passed. Its monitor keeps the callbacks from overlapping. */
+    private final class HeldSubscription implements Subscription {
+
+        private final Supplier<Subscription> opener;
+        private final ChangeListener listener;
+        private @Nullable Subscription opened;
+        private boolean stale;
+        private boolean closed;
+
+        HeldSubscription(Supplier<Subscription> opener, ChangeListener listener) {
+            this.opener = opener;
+            this.listener = listener;
+        }
+
+        void awaitCheck() {
+            CompletableFuture<Boolean> turn = new CompletableFuture<>();
+            turn.whenComplete((passed, failure) -> proceed(failure));
+            check.enqueue(turn);
+        }
+
+        private synchronized void proceed(@Nullable Throwable failure) {
+            if (closed) {
+                return;
+            }
+            if (failure == null) {
+                opened = opener.get();
+                if (closed) { // The first callback has closed it.
+                    opened.close();
+                }
+                return;
+            }
+            check.enqueueForRetry(this::awaitCheck);
+            if (!stale) {
+                stale = true;
+                listener.onState(FeedState.STALE);
+            }
+        }
+
+        @Override
+        public void close() {
+            Subscription current;
+            synchronized (this) {
+                closed = true;
+                current = opened;
+            }
+            if (current != null) {
+                current.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.distsync.boot.internal.restore;
+
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.InvalidBackupException;
+import io.distsync.backup.RestoreOptions;
+import io.distsync.backup.RestoreOutcome;
+import io.distsync.backup.RestoreState;
+import io.distsync.backup.SyncBackups;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
+import io.distsync.boot.autoconfigure.SyncRestoreProperties;
+import io.distsync.error.SyncException;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.time.TimeSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** The restore that {@code sync.restore.file} asks for. */
+public final class StartupRestore {
+
+    /** Part of the stored format of a restore. */
+    public static final String MARKER_TOPIC = "sync.restore";
+
+    private static final Logger log = LoggerFactory.getLogger(StartupRestore.class);
+
+    private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(10);
+
+    private final SyncRestoreProperties properties;
+    private final Path file;
+
+    private StartupRestore(SyncRestoreProperties properties, Path file) {
+        this.properties = properties;
+        this.file = file;
+    }
+
+    /** Returns the restore, if the environment names a file. */
+    public static Optional<StartupRestore> of(Environment environment) {
+        SyncRestoreProperties properties = properties(environment);
+        return Optional.ofNullable(properties.file())
+                .map(file -> new StartupRestore(properties, Path.of(file).toAbsolutePath()));
+    }
+
+    static SyncRestoreProperties properties(Environment environment) {
+        return Binder.get(environment).bindOrCreate("sync.restore", SyncRestoreProperties.class);
+    }
+
+    /** Returns whether a backend that can read {@link #MARKER_TOPIC} has a complete restore. */
+    public static boolean isComplete(SyncBackend backend) {
+        return SyncBackups.of(backend).withTimeout(MARKER_TIMEOUT).restoreState() == RestoreState.COMPLETE;
+    }
+
+    /** Passes one topic of the file to the reader. The result is empty if the file is unusable, which {@link #into} reports. */
+    public <R> Optional<R> read(String topic, Function<SyncBackend, R> reader) {
+        try (SyncBackend copy =
+                LocalSyncBackend.builder().maxPayloadBytes(Integer.MAX_VALUE).build()) {
+            SyncBackups.of(copy).load(file, topic::equals);
+            return Optional.of(reader.apply(copy));
+        } catch (IOException | InvalidBackupException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns when the store has the backup.
+     *
+     * @throws SyncConfigurationException otherwise
+     */
+    void into(SyncBackend backend) {
+        SyncBackups backups = SyncBackups.of(backend)
+                .withTimeout(properties.timeout())
+                .withProgress(new ProgressLog(file, TimeSource.system()));
+        LogEvent.RESTORE_REQUESTED
+                .on(log)
+                .log(
+                        "The start waits until the store has the backup {}. The store must respond within {}",
+                        file,
+                        Text.of(properties.timeout()));
+        ShutdownInterrupt shutdown = ShutdownInterrupt.ofCurrentThread();
+        try (shutdown) {
+            RestoreOptions options = new RestoreOptions(properties.minimumEpoch(), properties.leaseWait());
+            if (backups.restore(file, options) == RestoreOutcome.ALREADY_COMPLETE) {
+                LogEvent.RESTORE_NOT_REPEATED
+                        .on(log)
+                        .log("The store has a complete restore, so nothing was restored. Remove sync.restore.file;"
+                                + " otherwise, a store that loses its data returns to this backup at the next start");
+            }
+        } catch (IOException | SyncException e) {
+            throw shutdown.hasHappened() ? RestoreFailures.stopped(file, e) : RestoreFailures.of(file, e);
+        }
+    }
+}
