@@ -58,13 +58,22 @@ final class BackupRun {
         LogEvent.BACKUP_WRITTEN
                 .on(log)
                 .log(
-                        "Backup {} has {} topics with {} entries in {} bytes. It omits {} leased entries and {} entries with a time to live",
+                        "Backup {} has {} topics with {} entries in {} bytes, and omits {} leased entries",
                         summary.id(),
                         summary.topics(),
                         summary.entries(),
                         summary.fileBytes(),
-                        summary.omittedLeases(),
-                        summary.omittedExpiring());
+                        summary.omittedLeases());
+        if (summary.omittedExpiring() > 0) {
+            LogEvent.BACKUP_OMITTED
+                    .on(log)
+                    .log(
+                            "Backup {} omits {} entries with a time to live, {} of them in topic '{}'; a restore does not bring them back",
+                            summary.id(),
+                            summary.omittedExpiring(),
+                            total.mostExpiring.value(),
+                            total.mostExpiring.topic());
+        }
         return summary;
     }
 

@@ -19,6 +19,9 @@ final class Tally {
     Manifest.Maximum largest = Manifest.Maximum.NONE;
     Manifest.Maximum longestLease = Manifest.Maximum.NONE;
 
+    /** The topic with the most omitted entries that have a time to live. The file does not store it. */
+    Manifest.Maximum mostExpiring = Manifest.Maximum.NONE;
+
     /** No store issues an epoch above the limit, so such a token is one that an application has made up. */
     void includeEpoch(long epoch) {
         if (epoch < Limits.MAX_INTEGER) {
@@ -37,6 +40,7 @@ final class Tally {
         includeEpoch(other.highestEpoch);
         largest = largest.max(other.largest);
         longestLease = longestLease.max(other.longestLease);
+        mostExpiring = mostExpiring.max(other.mostExpiring);
     }
 
     BackupSummary toSummary(UUID id, String mode, long startedMillis, long finishedMillis, long fileBytes) {

@@ -137,6 +137,7 @@ final class TopicWriter {
             write(new Item.End(Opening.keepsLog(details) ? logExpiries(head) : hasOmitted ? next(head) : head));
         }
         tally.includeEpoch(head.epoch());
+        tally.mostExpiring = new Manifest.Maximum(tally.omittedExpiring, topic);
         tally.stateBytes =
                 Math.max(tally.stateBytes, logBytes); // A store may share a value between its entry and its log.
         if (tally.omittedLeases > 0

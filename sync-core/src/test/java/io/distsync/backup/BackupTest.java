@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class BackupTest extends BackupTestBase {
@@ -47,7 +48,8 @@ class BackupTest extends BackupTestBase {
 
         assertThat(to.contents()).isEqualTo(from.contents()).hasSize(4);
         assertThat(to.head("map")).isEqualTo(from.head("map"));
-        assertThat(to.log("journal").subList(0, 1_102)).isEqualTo(from.log("journal").subList(0, 1_102));
+        assertThat(to.log("journal").subList(0, 1_102))
+                .isEqualTo(from.log("journal").subList(0, 1_102));
         assertThat(target.admin()
                         .orElseThrow()
                         .describe("journal")
@@ -107,6 +109,7 @@ class BackupTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K3: leased entries and caches are omitted and counted")
     void leasedEntriesAndCachesAreOmittedAndCounted() throws IOException {
         from.write("lock:report", leased("holder", Duration.ofSeconds(20)));
         from.write("events:orders", put("e", "1"), leased("receipt", Duration.ofHours(1)));

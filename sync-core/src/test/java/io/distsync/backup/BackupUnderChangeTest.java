@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Changes a topic between the requests of a backup. */
@@ -37,6 +38,7 @@ class BackupUnderChangeTest extends BackupTestBase {
     private static final String TOPIC = "busy";
 
     @Test
+    @DisplayName("K2: the copy is a state that the topic had")
     void copyIsAStateThatTheTopicHad() throws IOException {
         for (int seed = 0; seed < 40; seed++) {
             checkRandomChanges(

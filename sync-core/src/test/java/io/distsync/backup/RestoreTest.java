@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class RestoreTest extends BackupTestBase {
@@ -40,6 +41,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K8: a restore that is killed at any request is never taken for complete")
     void restoreKilledAtAnyRequestIsNeverCompleteAndIsTakenOver() throws IOException {
         fillSource();
         backUp(source);
@@ -156,6 +158,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K10: the restore is unfinished until the old leases have ended")
     void storeIsUnfinishedUntilTheOldLeasesHaveEnded() throws IOException {
         from.write("lock:report", leased("holder", Duration.ofMinutes(2)));
         backUp(source);
@@ -173,6 +176,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K5: the epoch exceeds those of omitted topics and fence tokens")
     void epochExceedsOmittedTopicsAndFenceTokens() throws IOException {
         long ahead = time.epochMillis() + 1_000_000;
         from.write("state", put("", "1"));
@@ -234,6 +238,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K9: a store with other data is refused")
     void storeWithOtherDataIsRefusedUntouched() throws IOException {
         fillSource();
         backUp(source);
@@ -264,6 +269,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K9: the topic of another writer fails the restore")
     void topicOfAnotherWriterFailsTheRestore() throws IOException {
         fillSource();
         backUp(source);
@@ -301,6 +307,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     @Test
+    @DisplayName("K6: a backup that does not fit is refused")
     void backupThatDoesNotFitIsRefusedUntouched() throws IOException {
         from.fill("map", PLAIN, 50, "x".repeat(1_000));
         backUp(source);

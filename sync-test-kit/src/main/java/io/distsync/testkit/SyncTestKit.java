@@ -7,6 +7,7 @@ import io.distsync.admin.CoordinationInventoryConformance;
 import io.distsync.admin.TopicInventoryConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.backup.BackupConformance;
 import io.distsync.cache.CacheConformance;
 import io.distsync.config.ConfigConformance;
 import io.distsync.counter.CounterConformance;
@@ -182,6 +183,16 @@ public abstract class SyncTestKit {
     public class Jobs extends JobConformance {
         @Override
         protected ServiceFixture createStore() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of backups and restores, with the tag {@code backup}. */
+    @Nested
+    public class Backups extends BackupConformance {
+
+        @Override
+        protected ServiceFixture createFixture() {
             return serviceFixture();
         }
     }

@@ -172,7 +172,9 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
                 "member",
                 settings.name(),
                 BackendInfo.CLOCK_PAUSES,
-                "while no member leads");
+                "while no member leads",
+                BackendInfo.QUOTA_BYTES,
+                String.valueOf(settings.quotaBytes()));
         return new BackendInfo(
                 "raft", true, settings.maxPayloadBytes(), outage == null ? null : outage.since(), details);
     }

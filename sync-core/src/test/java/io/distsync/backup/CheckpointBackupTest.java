@@ -1,0 +1,191 @@
+package io.distsync.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.SyncService;
+import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.SyncBackend;
+import io.distsync.error.NotAppliedException;
+import io.distsync.event.Accounts;
+import io.distsync.event.Expected;
+import io.distsync.event.FailurePolicy;
+import io.distsync.event.Projection;
+import io.distsync.version.Version;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Changes projections and their event store between the copies of their topics. */
+class CheckpointBackupTest extends BackupTestBase {
+
+    private static final Duration BOUND = Duration.ofSeconds(40);
+    private static final String EVENTS = "events:accounts";
+
+    @AutoClose
+    private final Shop old = new Shop(SyncService.builder(new Unclosed(source)));
+
+    private final AtomicInteger attempts = new AtomicInteger();
+
+    private static final class Unclosed extends DelegatingBackend {
+
+        Unclosed(SyncBackend backend) {
+            super(backend);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Backs up, and runs a change in each attempt before the topic is copied. */
+    private void backUpWith(String topic, IntConsumer change) throws IOException {
+        backUp(InterceptedBackend.before(source, "describe", topic, attempt -> {
+            attempts.incrementAndGet();
+            change.accept(attempt);
+        }));
+    }
+
+    /** Appends an event, and waits until the stored record shows it. */
+    private Version process(Projection projection, String stream, long amount) {
+        Version position = old.book(stream, amount);
+        assertThat(projection.whenProcessed(position)).succeedsWithin(BOUND);
+        Awaitility.await()
+                .atMost(BOUND)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> from.entries("projection:accounts").stream()
+                        .anyMatch(entry ->
+                                new String(entry.payload().bytes(), UTF_8).contains(String.valueOf(position.link()))));
+        return position;
+    }
+
+    private long sumAfterRestore() throws IOException {
+        restore(target);
+        try (Shop restored = new Shop(SyncService.builder(target))) {
+            assertThat(restored.startProjection().whenProcessed(restored.book("last", 0)))
+                    .succeedsWithin(BOUND);
+            return restored.sum.get(Accounts.SUM).orElseThrow();
+        }
+    }
+
+    @Test
+    void recordsOfWorkAreReadBeforeItsEffects() throws IOException {
+        List<String> ordered = List.of("projection:z", "readmodel:y", "events:x", "sync.jobs:w", "a");
+        ordered.forEach(topic -> from.fence(topic, "owner", new Version(1, 1, 0)));
+        List<String> read = new ArrayList<>();
+
+        backUp(new InterceptedBackend(source, (operation, topic, request) -> {
+            if (operation.equals("describe")) {
+                read.add(topic);
+                from.fence("readmodel:late", "owner", new Version(1, 1, 0));
+                from.fence("readmodel:later" + read.size() / 3, "owner", new Version(1, 1, 0));
+            }
+            return request.get();
+        }));
+
+        assertThat(read).containsSubsequence(ordered);
+        assertThat(read.subList(read.indexOf("events:x"), read.size()))
+                .noneMatch(topic -> topic.startsWith("readmodel:"));
+    }
+
+    @Test
+    @DisplayName("K4: a trim beyond the copied checkpoint repeats the copy")
+    void trimBeyondTheCopiedCheckpointRepeatsTheCopy() throws IOException {
+        Projection projection = old.startProjection();
+        process(projection, "a", 1);
+
+        backUpWith(EVENTS, attempt -> {
+            if (attempt == 0) {
+                old.events.trim(process(projection, "a", 2));
+            }
+        });
+
+        assertThat(sumAfterRestore()).isEqualTo(3);
+    }
+
+    @Test
+    void trimAndDeletionBehindTheCopiedCheckpointDoNoHarm() throws IOException {
+        Projection projection = old.startProjection();
+        Version first = process(projection, "a", 1);
+        process(projection, "b", 2);
+
+        backUpWith(EVENTS, attempt -> {
+            old.events.trim(first);
+            old.events.deleteStream("b", Expected.any());
+        });
+
+        assertThat(attempts).hasValue(1);
+        assertThat(sumAfterRestore()).isEqualTo(3);
+    }
+
+    @Test
+    void deletionOfAnUnprocessedStreamRepeatsTheCopy() throws IOException {
+        Projection projection = old.startProjection();
+        process(projection, "a", 1);
+
+        backUpWith(EVENTS, attempt -> {
+            if (attempt == 0) {
+                process(projection, "a", -1);
+                old.events.deleteStream("a", Expected.any());
+            }
+        });
+
+        assertThat(sumAfterRestore()).isZero();
+    }
+
+    @Test
+    void eventParkedBetweenTheCopiesIsNotForgotten() throws IOException {
+        Projection projection = old.events
+                .projection(
+                        "sum",
+                        Accounts.sum(old.service, "sum", event -> 10 / event.amount()),
+                        FailurePolicy.PARK,
+                        Duration.ZERO)
+                .start(old.elections);
+        process(projection, "a", 1);
+
+        backUpWith("readmodel:sum", attempt -> {
+            if (attempt == 0) {
+                old.book("a", 0);
+                process(projection, "a", 1);
+            }
+        });
+        restore(target);
+
+        assertThat(to.entries("projection:accounts"))
+                .singleElement()
+                .satisfies(entry ->
+                        assertThat(new String(entry.payload().bytes(), UTF_8)).contains("ArithmeticException"));
+    }
+
+    @Test
+    void projectionDefinedMeanwhileIsIncluded() throws IOException {
+        old.book("a", 1);
+
+        backUpWith(EVENTS, attempt -> {
+            if (attempt == 0) {
+                old.events.trim(process(old.startProjection(), "a", 2));
+            }
+        });
+
+        assertThat(sumAfterRestore()).isEqualTo(3);
+    }
+
+    @Test
+    void checkpointThatIsAlwaysOvertakenFailsTheBackup() {
+        Projection projection = old.startProjection();
+        process(projection, "a", 1);
+
+        assertThatThrownBy(() -> backUpWith(EVENTS, attempt -> old.events.trim(process(projection, "a", 2))))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContaining(
+                        "a trim has overtaken the copy of projection 'sum' in topic 'projection:accounts'");
+    }
+}

@@ -1,0 +1,386 @@
+package io.distsync.backup;
+
+import static io.distsync.backup.DirectStore.KEYS_ONLY;
+import static io.distsync.backup.DirectStore.PERMANENT;
+import static io.distsync.backup.DirectStore.PLAIN;
+import static io.distsync.backup.DirectStore.key;
+import static io.distsync.backup.DirectStore.leased;
+import static io.distsync.backup.DirectStore.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.distsync.ServiceFixture;
+import io.distsync.SyncService;
+import io.distsync.Versioned;
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.History;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.config.ConfigChange;
+import io.distsync.event.Accounts;
+import io.distsync.event.EventHandler;
+import io.distsync.event.EventHandlerOptions;
+import io.distsync.event.Expected;
+import io.distsync.event.Projection;
+import io.distsync.event.RecordedEvent;
+import io.distsync.job.JobRun;
+import io.distsync.job.JobStatus;
+import io.distsync.job.UnknownJobException;
+import io.distsync.lease.FencingToken;
+import io.distsync.shard.ShardGroup;
+import io.distsync.version.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The conformance suite of backups. It moves data between the backend and local mode, in both directions. */
+@Tag("backup")
+@Timeout(120)
+public abstract class BackupConformance {
+
+    private static final Duration BOUND = Duration.ofSeconds(40);
+    private static final RestoreOptions WITHOUT_WAIT = RestoreOptions.defaults().withLeaseWait(Duration.ZERO);
+
+    /** Closed in reverse order. */
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    private ServiceFixture fixture;
+    private Path file;
+
+    enum Direction {
+        FROM_BACKEND,
+        INTO_BACKEND
+    }
+
+    /** Creates the fixture for one test. The store may contain topics of other tests. */
+    protected abstract ServiceFixture createFixture() throws Exception;
+
+    @BeforeEach
+    void openStore(@TempDir Path directory) throws Exception {
+        fixture = closing(createFixture());
+        file = directory.resolve("store.backup");
+    }
+
+    @AfterEach
+    void closeStore() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closing(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private SyncBackend emptyBackend() {
+        SyncBackend backend = fixture.connect();
+        assumeTrue(backend.admin().isPresent(), "the backend does not implement StoreAdmin");
+        return new Partition(backend);
+    }
+
+    private SyncBackend emptyLocal() {
+        return new Partition(closing(LocalSyncBackend.create()));
+    }
+
+    private record Stores(SyncBackend source, SyncBackend target) {}
+
+    private Stores stores(Direction direction) {
+        return direction == Direction.FROM_BACKEND
+                ? new Stores(emptyBackend(), emptyLocal())
+                : new Stores(emptyLocal(), emptyBackend());
+    }
+
+    private Shop start(SyncBackend store) {
+        return closing(new Shop(fixture.configure(SyncService.builder(store))));
+    }
+
+    private void move(Stores stores) throws IOException {
+        SyncBackups.of(stores.source()).backUp(file);
+        assertThat(SyncBackups.of(stores.target()).restore(file, WITHOUT_WAIT)).isEqualTo(RestoreOutcome.IMPORTED);
+    }
+
+    private static ConditionFactory eventually() {
+        return Awaitility.await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K3: entries, versions, fences and permanent logs are whole, and omitted entries are noticed")
+    void topicsAreWhole(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        DirectStore from = new DirectStore(stores.source());
+        DirectStore to = new DirectStore(stores.target());
+        from.fill("map", PLAIN, 1_100, "1");
+        from.write("map", put("", ""), put("\0\ud800 \u00e4", "x".repeat(200_000)));
+        from.fence("fences", "writer", new Version(7, 8, 0));
+        from.fill("journal", PERMANENT, 1_100, "2");
+        Version saved = from.write(
+                "journal", PERMANENT, List.of(Mutation.delete(key(0)), leased("session", Duration.ofHours(1))));
+        from.fill("mixed", KEYS_ONLY, 1_500, "3");
+        Version omitting = from.write("mixed", KEYS_ONLY, List.of(leased("session", Duration.ofHours(1))));
+
+        move(stores);
+
+        assertThat(to.contents()).isEqualTo(from.contents()).hasSize(4);
+        assertThat(to.fence("fences", "writer", new Version(7, 7, 0))).isFalse();
+        assertThat(to.log("journal").subList(0, 1_102)).isEqualTo(from.log("journal"));
+        assertThat(((History.Changes) to.history("journal", saved)).changes())
+                .extracting(change -> change.cause() + " " + change.key())
+                .containsExactly("EXPIRED session");
+        assertThat(to.history("mixed", omitting))
+                .satisfiesAnyOf(
+                        history -> assertThat(history).isInstanceOf(History.Gone.class),
+                        history -> assertThat(((History.Changes) history).changes())
+                                .extracting(Change::key)
+                                .containsExactly("session"));
+        assertThat(to.entries("mixed")).hasSize(1_500);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K1: states, maps, counters and configuration are whole, and tokens rise")
+    void valuesAreWholeAndTokensRise(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        Shop old = start(stores.source());
+        Versioned<String> state = old.service.map(Shop.STATE).put("", "open");
+        old.service.map(Shop.PRICES).put("tea", "3.50");
+        old.counters.counter("orders").add(41);
+        old.config.write(ConfigChange.of("default", 0).set("limit", "1").author("ada"));
+        old.config.write(ConfigChange.of("default", 1).set("limit", "2").author("bob"));
+        FencingToken held = old.locks.tryLock("report", BOUND).orElseThrow().token();
+
+        move(stores);
+        Shop restored = start(stores.target());
+
+        assertThat(restored.service.map(Shop.STATE).get("")).contains(state);
+        assertThat(restored.service.map(Shop.STATE).put("", "closed").version().epoch())
+                .isGreaterThan(state.version().epoch());
+        assertThat(restored.service.map(Shop.PRICES).get("tea"))
+                .map(Versioned::value)
+                .contains("3.50");
+        assertThat(restored.counters.counter("orders").increment()).isEqualTo(42);
+        assertThat(restored.config.history("default", 10)).hasSize(2).isEqualTo(old.config.history("default", 10));
+        restored.config.write(ConfigChange.of("default", 2).rollBackTo(1));
+        assertThat(restored.config.read("default").values()).containsEntry("limit", "1");
+        assertThat(restored.locks.tryLock("report", BOUND).orElseThrow().token())
+                .isGreaterThan(held);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K4: events are whole, and projections and handlers continue")
+    void eventsAreWholeAndProjectionsContinue(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        Shop old = start(stores.source());
+        old.accounts.handle("trimmed", 5L);
+        old.accounts.saveSnapshot("trimmed");
+        old.events.trim(old.events.position());
+        old.book("deleted", 7);
+        old.events.deleteStream("deleted", Expected.any());
+        long shared = appendUntilStreamsShareChunks(old, new DirectStore(stores.source()));
+        EventHandler handler = old.events
+                .handler("mail", EventHandlerOptions.after(old.events.position()), (event, run) -> {})
+                .start(old.elections);
+        Projection projection = old.events.projection("sum", old.sum);
+        projection.rebuildAcceptingLoss();
+        Version last = old.book("plain", 100);
+        assertThat(projection.start(old.elections).whenProcessed(last)).succeedsWithin(BOUND);
+        assertThat(handler.whenProcessed(last)).succeedsWithin(BOUND);
+        handler.close();
+        old.book("plain", 200);
+
+        move(stores);
+        Shop restored = start(stores.target());
+
+        assertThat(restored.events.readAll(Version.ABSENT, 100_000))
+                .isEqualTo(old.events.readAll(Version.ABSENT, 100_000));
+        assertThat(restored.events.read("busy0", 0, 1_000)).isNotEmpty().isEqualTo(old.events.read("busy0", 0, 1_000));
+        assertThat(restored.events.read("deleted", 0, 10)).isEmpty();
+        assertThat(restored.accounts.load("trimmed").state()).isEqualTo(5);
+        List<Long> handled = new CopyOnWriteArrayList<>();
+        Version next = restored.book("busy0", 400);
+        assertThat(restored.startProjection().whenProcessed(next)).succeedsWithin(BOUND);
+        assertThat(restored.startHandler(handled::add).whenProcessed(next)).succeedsWithin(BOUND);
+        assertThat(restored.sum.get(Accounts.SUM)).contains(shared + 700);
+        assertThat(handled).endsWith(200L, 400L).hasSizeLessThanOrEqualTo(3);
+    }
+
+    /** Returns the number of appended events, each of which has the amount 1. */
+    private static long appendUntilStreamsShareChunks(Shop shop, DirectStore store) {
+        long count = 0;
+        do {
+            List<CompletableFuture<?>> appends = new ArrayList<>();
+            for (int i = 0; i < 96; i++, count++) {
+                appends.add(shop.events.appendAsync("busy" + i % 8, Expected.any(), Accounts.booked(1)));
+            }
+            appends.forEach(CompletableFuture::join);
+        } while (store.entries("events:accounts").stream()
+                .noneMatch(entry -> entry.key().startsWith("g")));
+        return count;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K5: jobs keep their state, a running job repeats, and shards find new owners")
+    void jobsAndShardsContinue(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        Shop old = start(stores.source());
+        CompletableFuture<JobRun> running = new CompletableFuture<>();
+        CountDownLatch finish = new CountDownLatch(1);
+        AutoCloseable release = finish::countDown;
+        closing(release);
+        old.schedule("done", run -> {});
+        old.schedule("running", run -> {
+            running.complete(run);
+            finish.await();
+        });
+        ShardGroup before = old.shards.join("orders", 4);
+        eventually().ignoreException(UnknownJobException.class).until(() -> old.jobs.trigger("done") != null);
+        eventually().ignoreException(UnknownJobException.class).until(() -> old.jobs.trigger("running") != null);
+        eventually()
+                .until(() -> running.isDone()
+                        && !old.jobs.history("done").isEmpty()
+                        && before.owned().size() == 4);
+        old.jobs.pause("done");
+
+        move(stores);
+        Shop restored = start(stores.target());
+        CompletableFuture<JobRun> repeated = new CompletableFuture<>();
+        restored.schedule("running", repeated::complete);
+        ShardGroup after = restored.shards.join("orders", 4);
+
+        eventually().until(() -> repeated.isDone() && after.owned().size() == 4);
+        assertThat(repeated.join().due()).isEqualTo(running.join().due());
+        assertThat(repeated.join().attempt()).isEqualTo(2);
+        assertThat(repeated.join().token()).isGreaterThan(running.join().token());
+        assertThat(restored.jobs.history("done")).isEqualTo(old.jobs.history("done"));
+        assertThat(restored.jobs.fetchStatus())
+                .anyMatch(job -> job.name().equals("done") && job.state() == JobStatus.State.PAUSED);
+        assertThat(after.owned())
+                .allSatisfy(shard -> assertThat(before.owned())
+                        .allMatch(each -> shard.token().compareTo(each.token()) > 0));
+    }
+
+    @Test
+    @DisplayName("K2: a backup under load holds each topic at one revision, and no checkpoint ahead of its events")
+    void backupUnderLoadIsConsistent() throws Exception {
+        Stores stores = stores(Direction.FROM_BACKEND);
+        Shop old = start(stores.source());
+        DirectStore from = new DirectStore(stores.source());
+        TopicOptions options = TopicOptions.defaults().withRetention(TopicOptions.Retention.changes(20_000));
+        from.fill("bank", options, 2_100, "0");
+        assertThat(old.startProjection().whenProcessed(old.book("first", 1))).succeedsWithin(BOUND);
+        IntStream.range(0, 3)
+                .forEach(i -> old.events.append(
+                        "large", Expected.any(), List.of(new Accounts.Noted(1, "x".repeat(450_000)))));
+        Random accounts = new Random(1);
+        Random streams = new Random(2);
+
+        try (Load transfers = new Load(() -> from.write(
+                        "bank",
+                        options,
+                        List.of(
+                                Mutation.add(key(accounts.nextInt(1_000)), -1),
+                                Mutation.add(key(1_100 + accounts.nextInt(1_000)), 1))));
+                Load appends = new Load(() -> old.book("stream" + streams.nextInt(50), 1))) {
+            eventually().until(() -> transfers.steps.get() > 0 && appends.steps.get() > 0);
+            SyncBackups.of(stores.source()).backUp(file);
+        }
+        SyncBackups.of(stores.target()).restore(file, WITHOUT_WAIT);
+        Shop restored = start(stores.target());
+
+        List<Entry> balances = new DirectStore(stores.target()).entries("bank");
+        assertThat(balances).hasSize(2_100).anyMatch(entry -> entry.payload().integer() != 0);
+        assertThat(balances.stream()
+                        .mapToLong(entry -> entry.payload().integer())
+                        .sum())
+                .isZero();
+        List<RecordedEvent<Accounts.Event>> events = restored.events.readAll(Version.ABSENT, 100_000);
+        assertThat(events).isEqualTo(old.events.readAll(Version.ABSENT, events.size()));
+        assertThat(restored.startProjection().whenProcessed(restored.book("first", 1)))
+                .succeedsWithin(BOUND);
+        assertThat(restored.sum.get(Accounts.SUM)).contains(events.size() + 1L);
+    }
+
+    @Test
+    @DisplayName("K7: of two nodes that restore at once, one imports, and a later call changes nothing")
+    void restoreHappensOnce() throws IOException {
+        Stores stores = stores(Direction.INTO_BACKEND);
+        new DirectStore(stores.source()).fill("map", PLAIN, 1_100, "1");
+        SyncBackups.of(stores.source()).backUp(file);
+        SyncBackups target = SyncBackups.of(stores.target());
+        assertThat(target.restoreState()).isEqualTo(RestoreState.NONE);
+
+        FutureTask<RestoreOutcome> other = new FutureTask<>(() -> target.restore(file, WITHOUT_WAIT));
+        new Thread(other).start();
+        RestoreOutcome own = target.restore(file, WITHOUT_WAIT);
+
+        assertThat(other)
+                .succeedsWithin(BOUND)
+                .satisfies(outcome -> assertThat(List.of(own, outcome)).containsOnlyOnce(RestoreOutcome.IMPORTED));
+        DirectStore to = new DirectStore(stores.target());
+        Version later = to.write("map", put(key(0), "2"));
+        Files.delete(file);
+        assertThat(target.restore(file, WITHOUT_WAIT)).isEqualTo(RestoreOutcome.ALREADY_COMPLETE);
+        assertThat(target.restoreState()).isEqualTo(RestoreState.COMPLETE);
+        assertThat(to.entries("map"))
+                .hasSize(1_100)
+                .first()
+                .extracting(Entry::version)
+                .isEqualTo(later);
+    }
+
+    /** Repeats a write on its own thread. */
+    private static final class Load implements AutoCloseable {
+
+        /** Bounds the size of the data on a fast store. */
+        private static final int MAX_STEPS = 5_000;
+
+        final AtomicInteger steps = new AtomicInteger();
+        private final CompletableFuture<Void> done;
+        private volatile boolean closed;
+
+        Load(Runnable step) {
+            done = CompletableFuture.runAsync(
+                    () -> {
+                        do {
+                            step.run();
+                        } while (steps.incrementAndGet() < MAX_STEPS && !closed);
+                    },
+                    task -> new Thread(task).start());
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            done.join();
+        }
+    }
+}
