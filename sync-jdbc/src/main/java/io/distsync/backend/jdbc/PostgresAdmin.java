@@ -25,7 +25,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Name;
 
 /** Calls the functions for the inventory, backups and restores. */
 record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {

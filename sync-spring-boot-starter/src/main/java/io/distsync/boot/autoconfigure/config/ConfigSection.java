@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.config;
 
-import ch.qos.logback.classic.Level;
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.internal.StoreResetListener;

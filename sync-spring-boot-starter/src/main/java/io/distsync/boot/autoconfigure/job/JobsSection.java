@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.job;
 
-import ch.qos.logback.classic.Level;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.job.JobDescriptors.Job;
 import io.distsync.job.JobStatus;
