@@ -240,9 +240,15 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
         assertThat(List.of(first, second, third)).isSorted().doesNotHaveDuplicates();
     }
 
+    private static long queueLength(Node node, String topic) {
+        return node.stored(topic).keySet().stream()
+                .filter(key -> key.startsWith("q/"))
+                .count();
+    }
+
     private static FencingToken passLock(Node holder, Node waiter) {
         waiter.lock("passed", LEASE);
-        eventually().until(() -> holder.stored("lock:passed").size() == 2);
+        eventually().until(() -> queueLength(holder, "lock:passed") == 2);
         assertThat(waiter.lockToken("passed")).isNull();
         holder.unlock("passed");
         return eventually().until(() -> waiter.lockToken("passed"), Objects::nonNull);
@@ -281,7 +287,7 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
 
     private static void passPermits(Node holder, Node waiter) {
         waiter.acquire("passed", 2, LEASE);
-        eventually().until(() -> holder.stored("semaphore:passed").size() == 3); // includes the permit count
+        eventually().until(() -> queueLength(holder, "semaphore:passed") == 2);
         assertThat(waiter.hasPermits("passed")).isFalse();
         holder.release("passed");
         eventually().until(() -> waiter.hasPermits("passed"));

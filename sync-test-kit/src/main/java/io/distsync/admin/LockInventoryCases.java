@@ -216,10 +216,9 @@ abstract class LockInventoryCases extends CoordinationTestBase {
     @Test
     @DisplayName("O14: a released holder that was paused releases only its own grant")
     void releasePausedHolder() {
-        nodes.require(Capability.FEED_DELAY);
         Node a = new Node(nodes);
-        a.holdFeeds();
         LockGrant old = acquire(a, EXCLUSIVE);
+        a.wakeAfter(Duration.ofHours(2));
 
         kind.perform(offered("release"));
 

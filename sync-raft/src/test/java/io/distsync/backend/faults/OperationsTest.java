@@ -36,7 +36,7 @@ class OperationsTest {
             redis(SERVER, RedisProcedures::changePrefix, "Changing the prefix"),
             redis(CLUSTER, RedisProcedures::changePrefix, "Changing the prefix"),
             redis(SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
-            redis(SERVER, RedisProcedures::removeStuckLock, "Removing a stuck lock"),
+            redis(SERVER, (redis, manual) -> RedisProcedures.removeStuckLock(redis), "Removing a stuck lock"),
             redis(SERVER, RedisProcedures::deleteTopic, "Deleting a damaged topic"),
             rollingUpdateFrom(new Release("0.1.0")),
             rollingUpdateFrom(Release.previous()),

@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.ManualCommands.Command;
 import io.distsync.backend.faults.NodeSettings.Setting;
@@ -193,7 +197,7 @@ final class RedisProcedures {
      * The test itself is the holder that never releases. The manual states that it may overlap with the next holder, so
      * the history receives only the start of its hold.
      */
-    static void removeStuckLock(RedisDeployment redis, ManualCommands manual) {
+    static void removeStuckLock(RedisDeployment redis) {
         redis.start(NODES);
         LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(10));
         try (SyncBackend backend = redis.settings("stuck").openBackend();
@@ -202,11 +206,15 @@ final class RedisProcedures {
                 LockGrant stuck = locks.tryLock(Load.LOCK, PATIENCE, options).orElseThrow()) {
             long now = System.nanoTime();
             redis.history().add(new Load.Hold("stuck", stuck.token().version(), now, now));
-            RedisServer server = redis.primaries().get(0);
-            eventually("both nodes wait for the lock")
-                    .until(() -> server.call("ZCARD", "shop:keys:{lock:" + Load.LOCK + "}"), Long.valueOf(3)::equals);
+            ResourceKind inventory = locks.inventory();
+            Resource lock = eventually("both nodes wait for the lock")
+                    .until(
+                            () -> inventory
+                                    .find(Load.LOCK, ResourceQuery.defaults())
+                                    .orElseThrow(),
+                            found -> found.details().get("waiterCount").equals(2));
 
-            assertThat(manual.next("UNLINK").on(server)).isEqualTo(1L);
+            inventory.perform(Action.of("locks", lock, lock.actions().get(0)));
 
             redis.awaitWork();
             eventually("the holder has noticed the loss").until(() -> !stuck.isValid());
