@@ -7,7 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.admin.NamedTopics;
+import io.distsync.internal.inventory.NamedTopics;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;

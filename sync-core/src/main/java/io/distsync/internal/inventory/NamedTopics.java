@@ -1,4 +1,4 @@
-package io.distsync.internal.admin;
+package io.distsync.internal.inventory;
 
 import io.distsync.CommitBuilder;
 import io.distsync.SyncMap;
@@ -13,6 +13,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.text.TopicName;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Limits;

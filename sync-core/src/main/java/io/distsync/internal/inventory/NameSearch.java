@@ -1,10 +1,11 @@
-package io.distsync.internal.admin;
+package io.distsync.internal.inventory;
 
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TopicName;
 import io.distsync.time.TimeSource;

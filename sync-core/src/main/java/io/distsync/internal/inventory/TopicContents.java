@@ -1,4 +1,4 @@
-package io.distsync.internal.admin;
+package io.distsync.internal.inventory;
 
 import io.distsync.admin.Resource;
 import io.distsync.backend.Entry;

@@ -1,4 +1,4 @@
-package io.distsync.internal.admin;
+package io.distsync.internal.inventory;
 
 import io.distsync.admin.ResourceQuery;
 import io.distsync.internal.message.Text;
