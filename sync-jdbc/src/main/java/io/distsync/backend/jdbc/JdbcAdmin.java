@@ -77,9 +77,10 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
     @Override
     public CompletionStage<Void> raiseEpoch(long minimum) {
         return writer.submit("", "the raise of the epoch", Workers.Effect.WRITE, (dialect, connection, locking) -> {
-            dialect.admin().raiseEpoch(connection, minimum, locking);
-            return null;
-        });
+                    dialect.admin().raiseEpoch(connection, minimum, locking);
+                    return minimum;
+                })
+                .thenAccept(raised -> {});
     }
 
     /** The wait for a turn counts towards the timeout. */
@@ -93,7 +94,7 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
         Version position = part.position();
         Change previous = null;
         for (Change change : part.log()) {
-            boolean fitsCommit = previous == null || previous.endsCommit()
+            boolean fitsCommit = (previous == null || previous.endsCommit())
                     ? change.index() == 0
                     : change.index() == previous.index() + 1
                             && change.count() == previous.count()
