@@ -32,7 +32,7 @@ final class LogTail implements AutoCloseable {
     static final long MAX_PAYLOAD_BYTES = 8 << 20;
 
     private static final long MAX_BYTES = 48 << 20;
-    private static final int BYTES_PER_CHANGE = 200;
+    private static final long BYTES_PER_CHANGE = 200;
 
     private final String topic;
     private final Duration timeout;

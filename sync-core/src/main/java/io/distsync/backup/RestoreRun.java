@@ -104,9 +104,8 @@ final class RestoreRun {
                 progress.report(new BackupProgress(Phase.WAITING_FOR_NODE, 0, 0, summary.fileBytes()));
                 store.pause(POLL_INTERVAL);
             } else if (marker.state() == RestoreState.UNFINISHED || isStillEmpty(target)) {
-                // A store that cannot restore refuses this request before it has a marker. A store in memory would also
-                // visit
-                // all topics again for each higher epoch that it loads.
+                // A store that cannot restore refuses this request before it has a marker.
+                // A store in memory would also visit all topics for each higher epoch that it loads.
                 raiseEpoch(summary);
                 mayHaveWritten = true;
                 marker.claim(store, summary.id(), leaseId);

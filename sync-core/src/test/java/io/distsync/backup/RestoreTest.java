@@ -81,7 +81,7 @@ class RestoreTest extends BackupTestBase {
                     return request.get();
                 }
                 if (!before) {
-                    request.get();
+                    var unused = request.get();
                 }
                 throw new Killed();
             }));

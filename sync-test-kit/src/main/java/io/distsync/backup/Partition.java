@@ -126,6 +126,11 @@ final class Partition implements SyncBackend, StoreAdmin {
         return admin.raiseEpoch(minimum);
     }
 
+    @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return admin.readEpochFloor();
+    }
+
     private String shown(String topic) {
         return topic.substring(prefix.length());
     }
