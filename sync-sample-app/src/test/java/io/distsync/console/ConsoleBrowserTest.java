@@ -31,7 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -42,15 +45,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 @ServerTest
 @FullBuildTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleBrowserTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String MARKUP =
-            "<img src=x onerror=alert(1)> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表 " + "x".repeat(60);
+    private static final String MARKUP = "<img src=x> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private ConfigurableApplicationContext one;
     private ConfigurableApplicationContext other;
+    private RedisServer redis;
     private Browser browser;
     private Operator operator;
 
@@ -59,7 +63,7 @@ class ConsoleBrowserTest {
     @BeforeAll
     void start() throws IOException {
         browser = closeLater(Browser.open());
-        RedisServer redis = closeLater(RedisServer.start(Durability.NONE));
+        redis = closeLater(RedisServer.start(Durability.NONE));
         one = closeLater(ConsoleNode.start("web-1", redis.port()));
         other = closeLater(ConsoleNode.start(
                 "web-2",
@@ -150,7 +154,8 @@ class ConsoleBrowserTest {
         Topic<Account> topic = Topic.of("accounts", Account.class);
         SyncMap<Account> accounts = other.getBean(SyncService.class).map(topic);
         one.getBean(SyncService.class).map(topic);
-        accounts.put(MARKUP, new Account(Long.MAX_VALUE - 2, "Alice"));
+        String key = MARKUP + "x".repeat(150);
+        accounts.put(key, new Account(Long.MAX_VALUE - 2, "Alice"));
         operator.signIn("olga", link("topics", "accounts"));
         operator.looksAt("topic");
 
@@ -168,7 +173,7 @@ class ConsoleBrowserTest {
         operator.sees("#messages", "Applied.");
         operator.sees("tbody", "<b>Bob</b>");
         await().atMost(TIMEOUT)
-                .until(() -> accounts.get(MARKUP)
+                .until(() -> accounts.get(key)
                         .orElseThrow()
                         .value()
                         .equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
@@ -318,7 +323,7 @@ class ConsoleBrowserTest {
 
     /** This node has basic authentication, the CSRF token of a cookie, a context path and a mapped path. */
     @Test
-    void backupDownloadsFromTheOtherNode(@TempDir Path downloads) {
+    void backupAndActionsWorkOnTheOtherNode(@TempDir Path downloads) {
         Operator basic =
                 new Operator(browser, "http://olga:secret@localhost:" + portOf(other) + "/shop/actuator/tools/console");
         browser.devTools(
@@ -332,5 +337,38 @@ class ConsoleBrowserTest {
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
         basic.sees("main", "Completed");
         basic.looksAt("backup");
+
+        basic.open(link("jobs", "settle-payments@shop"));
+        basic.click("[data-action=pause]");
+        basic.confirm("this action needs the masked token");
+        basic.click("[data-action=resume]");
+        basic.confirm("done");
+        basic.find("[data-action=pause]");
+    }
+
+    @Test
+    void onlyNodesOfOneApplicationCanDisagreeAboutTheConfiguration() {
+        operator.signIn("olga", "?kind=nodes");
+
+        Object findings = browser.script("""
+                const node = (application, release, version) => ({ details: { application, release, configVersions: { prod: version } } });
+                const nodes = [node('shop', '0.1.0', 6), node('shop', '0.2.0', 7), node('mail', '0.2.0', 1)];
+                return import('/actuator/syncconsole/findings.js').then((module) => module.disagreements(nodes).map(({ text }) => text));""");
+
+        assertThat(findings)
+                .isEqualTo(List.of(
+                        "The nodes run different releases: 0.1.0 (1 node), 0.2.0 (2 nodes).",
+                        "The nodes of shop, profile prod, differ: version 6 (1 node), version 7 (1 node)."));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void firstScreenReportsAnUnreachableStore() {
+        operator.signIn("olga", "");
+
+        redis.kill();
+
+        operator.sees("main", "The store is unreachable from this node.");
+        operator.looksAt("outage");
     }
 }

@@ -29,7 +29,8 @@ function explain(status) {
 }
 
 /** With this header, Spring Security answers 401 without a challenge, so the browser opens no password dialog. */
-let quietHeaders = { 'X-Requested-With': 'XMLHttpRequest' };
+const QUIET = { 'X-Requested-With': 'XMLHttpRequest' };
+let quietHeaders = QUIET;
 
 async function request(url, { headers, signal = AbortSignal.timeout(TIMEOUT_MILLIS), ...options } = {}) {
   const response = await fetch(url, {
@@ -79,7 +80,8 @@ export async function get(path, query) {
 
 /**
  * Spring Security expects either the masked token of the session or, after `csrf.spa()`, the plain token of its cookie. It refuses
- * a wrong token before the endpoint runs, so the second attempt cannot repeat a change.
+ * a wrong token before the endpoint runs, so the second attempt cannot repeat a change. With basic authentication, the status of
+ * that refusal is 401.
  */
 function csrfAttempts() {
   if (!session.csrf) return [{}];
@@ -93,9 +95,9 @@ export async function post(path, body, signal) {
   try {
     let response;
     for (const csrf of csrfAttempts()) {
-      const headers = { 'Content-Type': 'application/json', ...csrf };
+      const headers = { 'Content-Type': 'application/json', ...QUIET, ...csrf };
       response = await request(urlOf(path), { method: 'POST', headers, body: JSON.stringify(body), signal });
-      if (response.status !== 403) break;
+      if (response.status !== 401 && response.status !== 403) break;
     }
     return response.ok ? response : await bodyOf(response);
   } catch (failure) {

@@ -98,7 +98,7 @@ function valueCell(key, value, draft) {
   const text = draft.textOf(key);
   return h('textarea', {
     'aria-label': `Value of ${key}`, rows: Math.min(8, text.split('\n').length), value: text, spellcheck: 'false',
-    placeholder: value === MASK && 'The value is hidden. It stays unless you enter a new one.',
+    placeholder: value === MASK && 'Hidden. Type to replace it.',
     oninput: ({ target }) => {
       draft.set(key, target.value);
       redraw();

@@ -4,7 +4,6 @@ import { session } from './api.js';
 import { h, onRedraw, redraw, render } from './dom.js';
 import { button, field, notice, sentence, signIn } from './widgets.js';
 
-const MESSAGE_MILLIS = 8_000;
 const MAX_TEXT_LENGTH = 500;
 
 const element = document.getElementById('dialog');
@@ -24,6 +23,7 @@ element.addEventListener('close', () => {
 });
 
 export function openDialog(title, content) {
+  dismissGoodNews();
   render(element, null); // A new dialog must not inherit the fields of the previous one.
   view = () => [h('h2', { id: 'dialog-title' }, title), content()];
   redraw();
@@ -38,12 +38,15 @@ export function isDialogOpen() {
   return element.open;
 }
 
-/** Reports the result of a change. Only good news disappears by itself. */
+/** Reports the result of a change. */
 export function announce(level, title, ...content) {
-  const message = notice(level, title, ...content);
-  messages.add(message);
-  if (level === 'good') setTimeout(() => dismiss(message), MESSAGE_MILLIS);
+  messages.add(notice(level, title, ...content));
   redraw();
+}
+
+/** Good news ends with the operator's next step. Any other message stays until the operator dismisses it. */
+export function dismissGoodNews() {
+  [...messages].filter(({ attributes }) => attributes['data-level'] === 'good').forEach((message) => messages.delete(message));
 }
 
 function dismiss(message) {

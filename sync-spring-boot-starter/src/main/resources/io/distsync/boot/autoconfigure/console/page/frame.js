@@ -26,8 +26,17 @@ export function frame({ route, screen, pollers, togglePause }) {
     h('main.stack', { tabindex: -1 },
       h('div.alerts', { role: 'alert' }, alerts(route, isLate)),
       h('div.stack', { key: href({ ...route, filter: '' }), 'data-stale': isLate || Boolean(status.failure) },
-        screen ? screen.view() : !status.failure && empty('Reading…'))),
+        screen ? viewOf(screen) : !status.failure && empty('Reading…'))),
   ];
+}
+
+/** Unexpected data must not freeze the page, which would then show old values as current. */
+function viewOf(screen) {
+  try {
+    return screen.view();
+  } catch (error) {
+    return notice('bad', 'The console cannot show this response.', String(error));
+  }
 }
 
 function searchBox(route) {

@@ -5,6 +5,7 @@
 import { isExposed } from './api.js';
 import { backupScreen } from './backup.js';
 import { configScreen } from './config.js';
+import { dismissGoodNews } from './dialog.js';
 import { onRedraw, redraw, render } from './dom.js';
 import { frame } from './frame.js';
 import { listScreen } from './list.js';
@@ -76,6 +77,7 @@ onNavigation(({ isNewScreen }) => {
   route = currentRoute();
   unfiltered = isNewScreen ? null : unfiltered ?? screen;
   if (status.value) openScreen();
+  dismissGoodNews();
   if (isNewScreen) document.activeElement.blur();
   redraw();
   if (isNewScreen) {
@@ -85,6 +87,7 @@ onNavigation(({ isNewScreen }) => {
 });
 
 addEventListener('changed', refresh);
+matchMedia('(max-width: 760px)').addEventListener('change', revealSection);
 document.addEventListener('visibilitychange', () => document.hidden || Poller.isPaused || refresh());
 setInterval(() => document.hidden || redraw(), 1_000); // Ages and the mark for stale data depend on the time.
 refresh();
