@@ -34,8 +34,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -106,7 +106,7 @@ class ConsoleBrowserTest {
         try (LockGrant holder =
                 other.getBean(SyncLocks.class).tryLock(MARKUP, TIMEOUT).orElseThrow()) {
             CompletableFuture<Optional<LockGrant>> waiter =
-                    one.getBean(SyncLocks.class).tryLockAsync(MARKUP, TIMEOUT);
+                    one.getBean(SyncLocks.class).tryLockAsync(MARKUP, Duration.ofHours(1));
             operator.signIn("olga", "?kind=locks");
             operator.looksAt("locks");
             operator.signIn("olga", operator.find("main a.name").getDomAttribute("href"));
@@ -122,6 +122,7 @@ class ConsoleBrowserTest {
 
             operator.sees("#messages", "Applied.");
             await().atMost(TIMEOUT).until(() -> !holder.isValid());
+            assertThat(waiter).succeedsWithin(TIMEOUT);
             waiter.join().orElseThrow().close();
         }
         operator.open("?kind=audit");
@@ -173,10 +174,8 @@ class ConsoleBrowserTest {
         operator.sees("#messages", "Applied.");
         operator.sees("tbody", "<b>Bob</b>");
         await().atMost(TIMEOUT)
-                .until(() -> accounts.get(key)
-                        .orElseThrow()
-                        .value()
-                        .equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
+                .until(() ->
+                        accounts.get(key).orElseThrow().value().equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
     }
 
     @Test
@@ -338,7 +337,7 @@ class ConsoleBrowserTest {
         basic.sees("main", "Completed");
         basic.looksAt("backup");
 
-        basic.open(link("jobs", "settle-payments@shop"));
+        basic.open(link("jobs", "settle-payments@default"));
         basic.click("[data-action=pause]");
         basic.confirm("this action needs the masked token");
         basic.click("[data-action=resume]");

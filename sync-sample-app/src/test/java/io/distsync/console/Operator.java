@@ -24,6 +24,7 @@ record Operator(Browser browser, String console) {
 
     /** Follows a link without a session, and signs in. */
     void signIn(String user, String link) {
+        browser.visit("about:blank"); // The previous page must not poll during the login.
         signOut();
         browser.visit(console + link);
         browser.type("username", user);
