@@ -14,10 +14,6 @@ import io.distsync.RecipeNodes;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
-import io.distsync.admin.Action;
-import io.distsync.admin.Resource;
-import io.distsync.admin.ResourceQuery;
-import io.distsync.admin.TopicInventory;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
@@ -344,7 +340,9 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         Topic<Limit> updated = limits().withName(nodes.unique("updated")).withInitial(() -> new Limit(0, ""));
         for (Topic<Limit> topic : List.of(sent, updated, limits())) {
             node.service().send(topic, SECRET);
-            node.topics.kind().perform(node.topics.offered(topic.name(), "remove").withArgument("confirm", topic.name()));
+            node.topics
+                    .kind()
+                    .perform(node.topics.offered(topic.name(), "remove").withArgument("confirm", topic.name()));
         }
 
         node.service().send(sent, SECRET);
