@@ -91,7 +91,8 @@ class BackupFileTest extends BackupTestBase {
         assertRefused(Arrays.copyOf(released, released.length + 1), "1 further bytes");
         assertRefused(newer, "has format 2, but this release reads format 1");
         assertRefused("REDIS0011".getBytes(UTF_8), "is not a distsync backup");
-        assertThatThrownBy(() -> SyncBackups.verify(requireNonNull(file.getParent()))).hasMessageContaining("not a regular file");
+        assertThatThrownBy(() -> SyncBackups.verify(requireNonNull(file.getParent())))
+                .hasMessageContaining("not a regular file");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.job;
 
-
 import io.distsync.boot.autoconfigure.WebFluxApplications;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
