@@ -5,10 +5,16 @@ import io.distsync.backend.BackendTransaction;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.local.LocalTransaction;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.NotAppliedException;
 import io.distsync.transaction.SyncTransaction;
 import io.distsync.transaction.TransactionParticipant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
 
@@ -40,6 +46,7 @@ final class Participation {
     }
 
     static Participation inDatabase(SyncService service, JdbcSyncBackend backend, ObservedTransaction owner) {
+        awaitCheckOfStore(service);
         BackendTransaction store;
         try {
             store = backend.join(TimedConnection.of(owner));
@@ -47,6 +54,26 @@ final class Participation {
             throw new IllegalTransactionStateException("cannot join the current transaction: " + e.getMessage(), e);
         }
         return new Participation(service, store, null, owner);
+    }
+
+    /**
+     * A joined commit bypasses the service's backend, which refuses a store with an unfinished restore. That backend answers an
+     * empty renewal without I/O once it has checked the store.
+     */
+    private static void awaitCheckOfStore(SyncService service) {
+        try {
+            service.backend()
+                    .keepAlive(List.of())
+                    .toCompletableFuture()
+                    .get(service.timeout().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new DeadlineExceededException("the store did not respond to the first request of this node");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotAppliedException("the wait for the store was interrupted", e);
+        }
     }
 
     static Participation inMemory(SyncService service, LocalSyncBackend backend, ObservedTransaction owner) {

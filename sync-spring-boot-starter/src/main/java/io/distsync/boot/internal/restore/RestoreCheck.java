@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Establishes that a store has no unfinished restore. The first caller starts a read of the restore's state, and the read is repeated
- * until the check has passed. It then never runs again, because a restore starts only in an empty store.
+ * until the check has passed. It then never runs again, because a restore needs a store that no node uses.
  */
 final class RestoreCheck implements AutoCloseable {
 

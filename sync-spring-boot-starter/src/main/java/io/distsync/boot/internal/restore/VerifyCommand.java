@@ -10,7 +10,9 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
+import org.springframework.core.SpringProperties;
 
 /** Verifies the file that {@code sync.restore.verify} names, and ends the process. A bad file fails the start with its reason. */
 final class VerifyCommand implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
@@ -30,7 +32,7 @@ final class VerifyCommand implements ApplicationListener<ApplicationEnvironmentP
             return;
         }
         String file = StartupRestore.properties(event.getEnvironment()).verify();
-        if (file != null) {
+        if (file != null && !SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             System.out.print(verify(Path.of(file).toAbsolutePath()));
             System.exit(0);
         }
