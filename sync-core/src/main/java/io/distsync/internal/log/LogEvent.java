@@ -216,6 +216,7 @@ public enum LogEvent implements DocumentedLogEvent {
     RESTORE_PROGRESS("sync.restore.progress", Level.INFO, "the phase and the progress of a restore at startup"),
     RESTORE_NOT_REPEATED(
             "sync.restore.not_repeated", Level.WARN, "the restore is complete, but `sync.restore.file` is still set"),
+    RESTORE_STOPPED("sync.restore.stopped", Level.WARN, "the process was stopped during a restore"),
     RESTORE_UNFINISHED(
             "sync.restore.unfinished", Level.ERROR, "the store has an unfinished restore; the node refuses all calls"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),

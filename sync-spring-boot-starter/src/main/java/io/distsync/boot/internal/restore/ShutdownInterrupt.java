@@ -1,10 +1,16 @@
 package io.distsync.boot.internal.restore;
 
+import io.distsync.internal.log.LogEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Interrupts a thread if the JVM shuts down before {@link #close()}. Spring's own shutdown hook waits for the end of the startup, so
  * SIGTERM would not end a restore.
  */
 final class ShutdownInterrupt implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(StartupRestore.class);
 
     private final Thread worker = Thread.currentThread();
     private final Thread hook = new Thread(this::interrupt, "distsync-restore-stop");
@@ -26,6 +32,10 @@ final class ShutdownInterrupt implements AutoCloseable {
     private synchronized void interrupt() {
         if (!closed) {
             happened = true;
+            // The JVM may halt before Spring Boot has reported the failed start.
+            LogEvent.RESTORE_STOPPED
+                    .on(log)
+                    .log("The process was stopped during the restore. Start it with the same file to continue");
             worker.interrupt();
         }
     }

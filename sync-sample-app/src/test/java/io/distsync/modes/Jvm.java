@@ -1,0 +1,95 @@
+package io.distsync.modes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.testsupport.ChildJvm;
+import io.distsync.testsupport.docs.Repository;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Another JVM with a heap of 256 MB. Closing kills it. */
+record Jvm(Process process, Path log) implements AutoCloseable {
+
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    static Jvm shop(Path directory, List<String> store, String... more) throws IOException {
+        return shop(directory, List.of(), store, more);
+    }
+
+    static Jvm shop(Path directory, List<String> options, List<String> store, String... more) throws IOException {
+        List<String> words = new ArrayList<>(options);
+        words.addAll(List.of("-cp", CLASS_PATH, ShopApplication.class.getName()));
+        words.addAll(store);
+        words.addAll(List.of(more));
+        return start(directory, words);
+    }
+
+    /** Starts a {@link ReleasedShop} on the jars of {@code 7b9415ca}, which replace the modules of this build. */
+    static Jvm released(Path directory, String store) throws IOException {
+        Path releases = Repository.root().resolve("sync-core/src/test/resources/releases");
+        String classPath = Stream.concat(
+                        Stream.of("core", "raft")
+                                .map(name -> releases.resolve("sync-" + name + "-7b9415ca.jar")
+                                        .toString()),
+                        Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
+                                .filter(entry -> !entry.contains("sync-core") && !entry.contains("sync-raft")))
+                .collect(Collectors.joining(File.pathSeparator));
+        return start(directory, List.of("-cp", classPath, ReleasedShop.class.getName(), store));
+    }
+
+    private static Jvm start(Path directory, List<String> words) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ChildJvm.shortLived(256));
+        command.addAll(words);
+        Path log = Files.createTempFile(directory, "jvm", ".log");
+        return new Jvm(
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start(),
+                log);
+    }
+
+    String output() throws IOException {
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    }
+
+    void awaitOutput(String text) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(20))
+                .failFast(() -> assertThat(process.isAlive()).as(output()).isTrue())
+                .until(() -> output().contains(text));
+    }
+
+    /** Waits until a shop has started, and returns its port. */
+    int awaitStart() throws IOException {
+        awaitOutput(ShopApplication.STARTED);
+        return Integer.parseInt(output().replaceFirst("(?s).*" + ShopApplication.STARTED + " on port (\\d+).*", "$1"));
+    }
+
+    int awaitExit() {
+        return process.onExit().orTimeout(2, TimeUnit.MINUTES).join().exitValue();
+    }
+
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}
