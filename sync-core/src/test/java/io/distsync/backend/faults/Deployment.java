@@ -91,10 +91,18 @@ abstract class Deployment implements AutoCloseable {
 
     /** Starts nodes without waiting for them. */
     void launch(List<String> names) {
-        for (String name : names) {
-            starts++;
-            running.put(name, new LoadedNode(name + starts, settings(name), release, processes, history));
-        }
+        names.forEach(name -> launch(name, settings(name)));
+    }
+
+    private void launch(String name, NodeSettings settings) {
+        starts++;
+        running.put(name, new LoadedNode(name + starts, settings, release, processes, history));
+    }
+
+    /** Starts nodes that restore a backup, and waits until all nodes work. */
+    void startRestoring(List<String> names, Path file) {
+        names.forEach(name -> launch(name, settings(name).with(NodeSettings.Setting.RESTORE_FILE, file)));
+        awaitWork();
     }
 
     /** Starts nodes, and waits until all nodes work. */

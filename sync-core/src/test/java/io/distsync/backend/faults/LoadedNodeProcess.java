@@ -42,6 +42,9 @@ public final class LoadedNodeProcess {
     private LoadedNodeProcess(String name, NodeSettings settings) {
         store = settings.store();
         backend = store.open(settings);
+        if (settings.has(NodeSettings.Setting.RESTORE_FILE)) {
+            BackupFiles.restore(backend, settings.get(NodeSettings.Setting.RESTORE_FILE));
+        }
         codec = settings.codec();
         service = SyncService.builder(backend)
                 .codec(codec)
@@ -105,6 +108,7 @@ public final class LoadedNodeProcess {
     private Object run(List<String> command) throws InterruptedException {
         return switch (command.get(0)) {
             case "drain" -> drain();
+            case "backup" -> BackupFiles.backUp(backend, command.get(1));
             case "log" -> log();
             case "store" -> store(command.get(1), Integer.parseInt(command.get(2)));
             default -> store.run(backend, command);

@@ -20,6 +20,7 @@ record Procedure(String title, List<String> commands) {
             "docs/operations/runbook-stores.md",
             "docs/operations/redis-procedures.md",
             "docs/operations/upgrading.md",
+            "docs/operations/backup.md",
             "docs/modes/raft.md");
     static final List<String> POSTGRES_PAGES = List.of("docs/operations/postgresql-procedures.md");
 

@@ -10,6 +10,8 @@ import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.postgres.PostgresServer.Replication;
 import io.distsync.testsupport.postgres.PostgresVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** The steps of the rows of {@link PostgresProceduresTest}. */
@@ -87,6 +89,15 @@ final class PostgresProcedures {
         shop.run(target, next("pg_restore"));
         shop.history().permitLoss(backupBegan, System.nanoTime());
         shop.startOn(target);
+    }
+
+    void restoreAFile() {
+        shop.startAll();
+        try {
+            BackupProcedures.backUpAndRestore(shop, () -> shop.useSchema("restored"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void upgrade() {

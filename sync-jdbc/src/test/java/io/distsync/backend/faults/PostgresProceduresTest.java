@@ -23,6 +23,7 @@ class PostgresProceduresTest {
             row("synchronous standby", PostgresProcedures::failOver, "Failover after the loss of the primary"),
             row("the running server", PostgresProcedures::restoreIntoTheRunningServer, BACKUP),
             row("a new server", PostgresProcedures::restoreIntoANewServer, BACKUP),
+            row("a new schema", PostgresProcedures::restoreAFile, BackupProcedures.BACKUP),
             row("oldest to newest", PostgresProcedures::upgrade, "Upgrading to a new major version"),
             row("one server", PostgresProcedures::rotateCredentials, "Rotating PostgreSQL credentials"),
             row("one server", PostgresProcedures::renameSchema, "Renaming the schema"),

@@ -4,10 +4,6 @@ import io.distsync.DistributedSync;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.backup.RestoreOptions;
-import io.distsync.backup.SyncBackups;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -37,19 +33,7 @@ final class RaftNodeStore implements NodeStore {
             PemBundle bundle = new PemBundle(Path.of(settings.get(Setting.TLS)));
             builder.tls(bundle::keys, bundle::trust);
         }
-        RaftSyncBackend backend = builder.build();
-        if (settings.has(Setting.RESTORE_FILE)) {
-            restore(backend, Path.of(settings.get(Setting.RESTORE_FILE)));
-        }
-        return backend;
-    }
-
-    private static void restore(SyncBackend backend, Path file) {
-        try {
-            SyncBackups.of(backend).withTimeout(Deployment.PATIENCE).restore(file, RestoreOptions.defaults());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return builder.build();
     }
 
     @Override
