@@ -67,6 +67,7 @@ class BackupEndpointTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @AutoClose
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private ConfigurableApplicationContext context;
 
     /** Its handler would complete a failed download, if the failure reached it. */
