@@ -14,7 +14,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Finds the definition of a topic among the {@link Topic} beans and the {@link SyncTopic} types of the application. Thread-safe. */
+/** Finds the definition of a topic among the {@link Topic} beans and the {@code @SyncTopic} types of the application. Thread-safe. */
 final class DeclaredTypes implements Function<String, Optional<Topic<?>>> {
 
     private final Supplier<Map<String, Topic<?>>> topics;

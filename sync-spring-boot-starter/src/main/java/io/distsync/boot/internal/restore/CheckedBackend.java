@@ -139,7 +139,7 @@ final class CheckedBackend implements SyncBackend {
 
         void awaitCheck() {
             CompletableFuture<Boolean> turn = new CompletableFuture<>();
-            turn.whenComplete((passed, failure) -> proceed(failure));
+            var unused = turn.whenComplete((passed, failure) -> proceed(failure));
             check.enqueue(turn);
         }
 
