@@ -102,7 +102,7 @@ class RuntimeHintsTest {
             TestPropertyValues.of(
                             "sync.mode=kafka",
                             "sync.registry.register=true",
-                            "management.endpoint.syncbackup.access=unrestricted",
+                            "management.endpoint.syncbackup.access=UNRESTRICTED",
                             "sync.shards.groups.tenants.count=4",
                             "management.endpoints.web.exposure.include=*")
                     .applyTo(context);
