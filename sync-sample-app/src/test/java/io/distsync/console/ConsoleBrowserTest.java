@@ -339,7 +339,7 @@ class ConsoleBrowserTest {
 
         basic.open(link("jobs", "settle-payments@default"));
         basic.click("[data-action=pause]");
-        basic.confirm("this action needs the masked token");
+        basic.confirm("maintenance");
         basic.click("[data-action=resume]");
         basic.confirm("done");
         basic.find("[data-action=pause]");

@@ -7,11 +7,9 @@ import io.distsync.job.JobRun;
 import java.util.stream.Stream;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpMethod;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
@@ -19,7 +17,6 @@ import org.springframework.security.config.annotation.web.configurers.CsrfConfig
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
-import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /** A node with the console behind Spring Security. The user olga may act, and the user victor may only read. */
 @EnableAutoConfiguration
@@ -55,33 +52,17 @@ class ConsoleNode {
                         .toArray(String[]::new));
     }
 
-    /** Backups need the plain token of the cookie on the node with basic authentication. */
-    @Bean
-    @Order(0)
-    @ConditionalOnProperty("test.basic")
-    SecurityFilterChain backups(HttpSecurity http) {
-        return withRules(http)
-                .securityMatcher("/actuator/syncbackup")
-                .csrf(CsrfConfigurer::spa)
-                .build();
-    }
-
     @Bean
     SecurityFilterChain security(HttpSecurity http, Environment environment) {
-        return environment.containsProperty("test.basic")
-                ? withRules(http)
-                        .csrf(csrf -> csrf.csrfTokenRepository(CookieCsrfTokenRepository.withHttpOnlyFalse()))
-                        .build()
-                : withRules(http).formLogin(withDefaults()).build();
-    }
-
-    private static HttpSecurity withRules(HttpSecurity http) {
         http.headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(POLICY)));
         http.authorizeHttpRequests(requests -> {
             requests.requestMatchers(HttpMethod.POST).hasRole("OPERATOR");
             requests.anyRequest().authenticated();
         });
-        return http.httpBasic(withDefaults());
+        http.httpBasic(withDefaults());
+        return environment.containsProperty("test.basic")
+                ? http.csrf(CsrfConfigurer::spa).build()
+                : http.formLogin(withDefaults()).build();
     }
 
     @Bean

@@ -80,8 +80,7 @@ export async function get(path, query) {
 
 /**
  * Spring Security expects either the masked token of the session or, after `csrf.spa()`, the plain token of its cookie. It refuses
- * a wrong token before the endpoint runs, so the second attempt cannot repeat a change. With basic authentication, the status of
- * that refusal is 401.
+ * a wrong token before the endpoint runs, so the second attempt cannot repeat a change.
  */
 function csrfAttempts() {
   if (!session.csrf) return [{}];
@@ -97,7 +96,7 @@ export async function post(path, body, signal) {
     for (const csrf of csrfAttempts()) {
       const headers = { 'Content-Type': 'application/json', ...QUIET, ...csrf };
       response = await request(urlOf(path), { method: 'POST', headers, body: JSON.stringify(body), signal });
-      if (response.status !== 401 && response.status !== 403) break;
+      if (response.status !== 403) break;
     }
     return response.ok ? response : await bodyOf(response);
   } catch (failure) {
