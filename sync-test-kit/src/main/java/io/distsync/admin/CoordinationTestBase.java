@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The nodes of a test of one kind. The operator's node uses none of the resources. */
@@ -73,7 +74,7 @@ abstract class CoordinationTestBase extends RecipeConformance {
     }
 
     Object detail(String key) {
-        return find().details().get(key);
+        return Objects.requireNonNull(find().details().get(key), key);
     }
 
     /** Returns one field of each part in a list of the resource. */

@@ -12,6 +12,7 @@ import io.distsync.election.RevocationReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
@@ -74,7 +75,7 @@ abstract class ElectionInventoryCases extends CoordinationTestBase {
         awaitCandidates(b, a);
 
         Resource election = list(name).get(0);
-        Map<?, ?> shown = (Map<?, ?>) election.details().get("leader");
+        Map<?, ?> shown = (Map<?, ?>) Objects.requireNonNull(election.details().get("leader"));
         assertThat(List.of(shown.get("owner"), shown.get("token")))
                 .isEqualTo(List.of(a.name(), term.token().toString()));
         assertThat(election.details()).containsEntry("candidateCount", 2);

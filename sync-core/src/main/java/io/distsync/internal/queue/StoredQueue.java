@@ -96,7 +96,7 @@ public final class StoredQueue {
                 "permits",
                 contender == null ? null : contender.permits(),
                 "shared",
-                contender != null && contender.shared() ? true : null);
+                (contender != null && contender.shared()) ? true : null);
     }
 
     private static String text(Item<Contender> item) {

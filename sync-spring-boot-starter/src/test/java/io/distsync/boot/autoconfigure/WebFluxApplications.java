@@ -31,8 +31,7 @@ public final class WebFluxApplications {
                     .web(WebApplicationType.REACTIVE)
                     .properties("spring.cloud.loadbalancer.enabled=false")
                     .run(arguments);
-            assertThat(context.containsBean("webHandler"))
-                    .isTrue();
+            assertThat(context.containsBean("webHandler")).isTrue();
             return context;
         } finally {
             thread.setContextClassLoader(original);
