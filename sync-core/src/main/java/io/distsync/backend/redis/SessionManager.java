@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -213,6 +214,7 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private void onConnectFailure(CompletableFuture<Session> result, Throwable cause) {
+        boolean wasRejected = unavailable() instanceof RejectedException;
         lastFailure = cause; // a caller that finds no attempt reports this failure
         attempt = null;
         NotAppliedException reason = closed;
@@ -220,11 +222,12 @@ final class SessionManager implements Heartbeat.Listener {
             result.completeExceptionally(reason);
             return;
         }
-        if (failedAttempts == 0) {
+        NotAppliedException failure = unavailable();
+        if (failedAttempts == 0 || (failure instanceof RejectedException && !wasRejected)) {
             logUnreachable(name, cause);
         }
         failedAttempts++;
-        result.completeExceptionally(unavailable());
+        result.completeExceptionally(failure);
         reconnectLater();
     }
 

@@ -18,6 +18,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.docs.Repository;
@@ -219,6 +220,34 @@ class RedisServerCheckTest extends RedisTestCase {
             assertThatThrownBy(() -> answer(answer(call))).isInstanceOf(RejectedException.class);
         } finally {
             log.detachAppender(caller);
+        }
+    }
+
+    @Test
+    void rejectionAfterAnOutageIsLogged() {
+        CompletableFuture<String> rejection = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> reader = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                if (line.getFormattedMessage().contains("WRONGPASS")) {
+                    rejection.complete(line.getFormattedMessage());
+                }
+            }
+        };
+        reader.start();
+        Logger log = (Logger) LoggerFactory.getLogger(Server.class);
+        log.addAppender(reader);
+        RedisURI uri = RedisURI.builder(RedisURI.create("127.0.0.1", proxy.port()))
+                .withAuthentication("nobody", "wrong")
+                .build();
+        proxy.refuse(true);
+        try (SyncBackend backend = RedisSyncBackend.builder(driver, uri).build()) {
+            assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))
+                    .isInstanceOf(BackendUnavailableException.class);
+            proxy.refuse(false);
+            assertThat(answer(rejection)).contains(":" + proxy.port());
+        } finally {
+            log.detachAppender(reader);
         }
     }
 
