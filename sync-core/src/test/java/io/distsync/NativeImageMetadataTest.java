@@ -10,9 +10,12 @@ import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.internal.node.StoredNode;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.testsupport.docs.Repository;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +133,14 @@ class NativeImageMetadataTest {
                         "io.distsync.cache.Twins java.lang.reflect.Method.invoke",
                         "io.distsync.cache.Twins$2 java.lang.Class.getMethod",
                         "io.distsync.cache.ValueOutline java.lang.reflect.Field.getName",
+                        // The owners of topics, which have a metadata file of their own.
+                        "io.distsync.admin.OwnerDeclarations java.lang.Class.forName",
+                        "io.distsync.admin.OwnerDeclarations java.lang.Class.getClassLoader",
+                        "io.distsync.admin.OwnerDeclarations java.lang.ClassLoader.getResources",
+                        // The image builder registers the providers in META-INF/services.
+                        "io.distsync.backup.Rules java.lang.Class.getClassLoader",
+                        "io.distsync.backup.Rules java.util.ServiceLoader.load",
+                        "io.distsync.backup.Rules java.util.ServiceLoader.stream",
                         // The scripts.
                         "io.distsync.backend.redis.Scripts java.lang.Class.getResourceAsStream");
     }
@@ -173,6 +184,7 @@ class NativeImageMetadataTest {
                 addWithParts(written, type.reflect());
             }
         }
+        addWithParts(written, StoredNode.class); // the codec writes it without a topic
         written.remove(RawFormat.class); // marks topics that store bytes instead of JSON
 
         assertThat(REGISTERED
@@ -220,6 +232,13 @@ class NativeImageMetadataTest {
         }
         for (RecordComponent component : type.getRecordComponents()) {
             addWithParts(types, component.getType());
+            if (component.getGenericType() instanceof ParameterizedType generic) {
+                for (Type argument : generic.getActualTypeArguments()) {
+                    if (argument instanceof Class<?> element) {
+                        addWithParts(types, element);
+                    }
+                }
+            }
         }
     }
 
@@ -227,11 +246,12 @@ class NativeImageMetadataTest {
         return access.getTargetOwner().getFullName() + "." + access.getName();
     }
 
-    /** Joins the metadata files, because a recipe may have its own. {@code MinimalClassPathTest} checks that of Caffeine. */
+    /** Joins the metadata files, except for those of Caffeine and of the owners of topics, which other tests check. */
     private static JsonNode metadata() {
         ObjectNode joined = JsonMapper.shared().createObjectNode();
         for (Path file : Repository.files(METADATA, "reachability-metadata.json")) {
-            if (!file.endsWith("sync-core-caffeine/reachability-metadata.json")) {
+            if (!file.getParent().endsWith("sync-core-caffeine")
+                    && !file.getParent().endsWith("sync-core-topic-owners")) {
                 JsonNode metadata = JsonMapper.shared().readTree(file);
                 for (String section : List.of("reflection", "resources")) {
                     metadata.path(section).forEach(joined.withArrayProperty(section)::add);
