@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
 import io.distsync.version.Version;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,14 @@ public interface StoreAdmin {
     CompletionStage<Page> peek(String topic, Selection selection, int maxBytes);
 
     /**
+     * Reads entries as {@link #peek} does, together with the remaining times of their leases. The default reports no times, so a
+     * backup omits all entries with a time to live and logs a warning.
+     */
+    default CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
+        return peek(topic, selection, maxBytes).thenApply(page -> new TimedPage(page, Map.of()));
+    }
+
+    /**
      * Returns a position from which {@link SyncBackend#history} returns at least the given number of the latest changes, or the
      * whole log if it is shorter. The default is the start of the log. A store with long logs returns a position near the head.
      *
@@ -68,6 +77,8 @@ public interface StoreAdmin {
      * <p>After the last part, the topic behaves as if the store had written it. Its next change continues the revisions and
      * links, in an epoch above that of the head. The store does not remember the request ids of the loaded log.
      *
+     * <p>The lease of an entry starts when its part is applied, but no entry expires before the last part.
+     *
      * @return whether the part was applied
      */
     CompletionStage<Boolean> load(TopicPart part);
@@ -79,8 +90,9 @@ public interface StoreAdmin {
     CompletionStage<Void> raiseEpoch(long minimum);
 
     /**
-     * Returns the highest epoch that the store remembers apart from its topics: that of a dropped topic, or a raised minimum. A
-     * backup needs it if a clock has been ahead. The default is 0, which leaves the backup to rely on the wall clock.
+     * Returns an upper bound for the epochs that the store remembers apart from its topics: those of dropped topics, and a raised
+     * minimum. A backup needs it if a clock has been ahead. The default is 0, which leaves the backup to rely on the wall
+     * clock.
      */
     default CompletionStage<Long> readEpochFloor() {
         return CompletableFuture.completedFuture(0L);

@@ -6,6 +6,7 @@ import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A piece of a topic that a restore passes to {@link StoreAdmin#load}. The store applies the components in their order. Each
@@ -17,9 +18,10 @@ import java.util.Map;
  * @param position the position before {@code log}, which is the head if {@code log} is empty. Once a part has had changes,
  *     each later part must name the version of the last loaded change. A log from revision 0 is readable from the beginning
  * @param log whole commits that continue the log. They do not affect the entries
- * @param entries the entries to create or replace, without leases
+ * @param entries the entries to create or replace
  * @param removedKeys the keys whose entries an earlier part has loaded, but the topic does not have
  * @param fences the token of each fence, by name
+ * @param leaseMillis the time to live of each entry that has a lease id, by key
  */
 public record TopicPart(
         String topic,
@@ -30,7 +32,8 @@ public record TopicPart(
         List<Change> log,
         List<Entry> entries,
         List<String> removedKeys,
-        Map<String, Version> fences) {
+        Map<String, Version> fences,
+        Map<String, Long> leaseMillis) {
 
     public TopicPart {
         Limits.checkTopic(topic);
@@ -40,6 +43,7 @@ public record TopicPart(
         entries = List.copyOf(entries);
         removedKeys = List.copyOf(removedKeys);
         fences = Map.copyOf(fences);
+        leaseMillis = Map.copyOf(leaseMillis);
         if (index < 0) {
             throw new IllegalArgumentException("index of a part must not be negative, but is " + index);
         }
@@ -52,9 +56,37 @@ public record TopicPart(
                 && (log.get(0).index() != 0 || !log.get(log.size() - 1).endsCommit())) {
             throw new IllegalArgumentException("the log of a part for topic '" + topic + "' splits a commit");
         }
-        if (entries.stream().anyMatch(entry -> entry.leaseId() != null)) {
-            throw new IllegalArgumentException("a part for topic '" + topic + "' has a leased entry");
+        for (Entry entry : entries) {
+            if (entry.leaseId() != null && lease(entry, leaseMillis) == null) {
+                throw new IllegalArgumentException(
+                        "a part for topic '" + topic + "' has a leased entry without a time to live");
+            }
         }
+    }
+
+    /** Creates a part without leases. */
+    public TopicPart(
+            String topic,
+            long index,
+            boolean last,
+            TopicOptions options,
+            Version position,
+            List<Change> log,
+            List<Entry> entries,
+            List<String> removedKeys,
+            Map<String, Version> fences) {
+        this(topic, index, last, options, position, log, entries, removedKeys, fences, Map.of());
+    }
+
+    /** Returns the lease of one of the entries, or {@code null} if it has none. */
+    public LeaseRule.@Nullable Set leaseOf(Entry entry) {
+        return lease(entry, leaseMillis);
+    }
+
+    private static LeaseRule.@Nullable Set lease(Entry entry, Map<String, Long> leaseMillis) {
+        String id = entry.leaseId();
+        Long millis = leaseMillis.get(entry.key());
+        return id == null || millis == null ? null : new LeaseRule.Set(id, millis);
     }
 
     /** Returns the head of the topic after this part. */

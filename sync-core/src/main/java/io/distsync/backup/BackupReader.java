@@ -2,6 +2,7 @@ package io.distsync.backup;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.TopicOptions;
@@ -44,6 +45,7 @@ final class BackupReader {
         return decode(() -> switch (in.readUnsignedByte()) {
             case Tags.START -> Optional.of(readStart());
             case Tags.PUT -> Optional.of(readPut());
+            case Tags.EXPIRING -> Optional.of(readExpiring());
             case Tags.REMOVE -> Optional.of(new Item.Remove(readKey()));
             case Tags.LOGGED -> Optional.of(readCommit());
             case Tags.FENCE -> Optional.of(new Item.Fence(readKey(), readVersion()));
@@ -63,7 +65,15 @@ final class BackupReader {
     private Item readPut() throws IOException {
         String key = readKey();
         Version version = readVersion();
-        return new Item.Put(new Entry(key, readPayload(), version, null));
+        return new Item.Put(new Entry(key, readPayload(), version, null), null);
+    }
+
+    private Item readExpiring() throws IOException {
+        String key = readKey();
+        Version version = readVersion();
+        Payload payload = readPayload();
+        LeaseRule.Set lease = new LeaseRule.Set(in.readUTF(), in.readLong());
+        return new Item.Put(new Entry(key, payload, version, lease.id()), new Expiry(lease.ttlMillis(), in.readLong()));
     }
 
     private Item readCommit() throws IOException {

@@ -29,7 +29,10 @@ public interface BackupRule {
         return false;
     }
 
-    /** Returns whether holders rely on the renewable leases in these topics, so that a restore must wait for their end. */
+    /**
+     * Returns whether the renewable leases in these topics have holders. A backup omits their entries, and a restore waits for their
+     * end. Without holders, each leased entry is restored with the time that it had left at the backup.
+     */
     default boolean hasHolders() {
         return true;
     }

@@ -31,6 +31,7 @@ final class BackupRun {
     private final Codec codec;
     private final ProgressReporter progress;
     private final Rules rules = Rules.load();
+    private final LossCheck losses = new LossCheck();
     private final BackupWriter writer;
 
     BackupRun(StoreRequests store, Codec codec, ProgressReporter progress, OutputStream out) throws IOException {
@@ -54,6 +55,7 @@ final class BackupRun {
         // These two cover the tokens of topics that the store has dropped.
         total.includeEpoch(store.wallMillis());
         total.includeEpoch(store.call(store.admin()::readEpochFloor));
+        losses.requireNone(store);
         BackupSummary summary = writer.finish(total, store.time().epochMillis());
         LogEvent.BACKUP_WRITTEN
                 .on(log)
@@ -109,6 +111,7 @@ final class BackupRun {
     }
 
     private Tally copy(String topic, Optional<Opening> first, BackupRule.Inspection inspection) {
+        first.ifPresent(opening -> losses.remember(topic, opening.details()));
         return repeat(attempt -> {
             Optional<Opening> opening = attempt == 0 ? first : store.call(() -> Opening.read(store, topic));
             if (opening.isEmpty() || rules.isTransient(topic)) {
@@ -117,17 +120,13 @@ final class BackupRun {
                         found -> omitted.includeEpoch(found.page().head().epoch()));
                 return omitted;
             }
-            TopicWriter out = new TopicWriter(writer, topic, opening.get(), item -> {
+            TopicWriter out = new TopicWriter(writer, topic, opening.get(), rules.hasHolders(topic), item -> {
                 if (item instanceof Item.Put put) {
                     inspection.onEntry(topic, put.entry());
                 }
                 report();
             });
-            Tally tally = new TopicCopy(store, topic, opening.get(), out).run();
-            if (!rules.hasHolders(topic)) {
-                tally.longestLease = Manifest.Maximum.NONE;
-            }
-            return tally;
+            return new TopicCopy(store, topic, opening.get(), out).run();
         });
     }
 

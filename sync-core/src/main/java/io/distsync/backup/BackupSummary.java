@@ -11,8 +11,9 @@ import java.util.UUID;
  * @param mode the mode of the store that was backed up
  * @param topics the number of stored topics. A topic with nothing to restore, such as that of a lock, is not stored
  * @param changes the number of changes in the stored logs
- * @param omittedLeases the number of omitted entries with a renewable lease, such as locks, instances and receipts
- * @param omittedExpiring the number of omitted entries with a fixed time to live
+ * @param omittedLeases the number of omitted entries with a renewable lease, such as locks and instances
+ * @param omittedExpiring the number of omitted entries with a time to live. It is 0 unless the backend lacks {@link
+ *     io.distsync.backend.StoreAdmin#peekTimed}
  * @param highestEpoch no version or token of the store had a higher epoch
  * @param longestLease the longest renewable lease, for which a restore waits by default
  * @param fileBytes the size of the file

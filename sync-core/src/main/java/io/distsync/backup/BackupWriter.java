@@ -1,6 +1,9 @@
 package io.distsync.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Payload;
 import io.distsync.backend.TopicOptions;
 import io.distsync.version.Version;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a backup file. {@link BackupReader} is its counterpart. Not thread-safe. */
 final class BackupWriter {
@@ -73,9 +77,7 @@ final class BackupWriter {
             out.writeBoolean(options.logPayloads());
             writeVersion(start.position());
         } else if (item instanceof Item.Put put) {
-            writeName(Tags.PUT, put.entry().key());
-            writeVersion(put.entry().version());
-            writePayload(put.entry().payload());
+            writePut(put.entry(), put.expiry());
         } else if (item instanceof Item.Remove remove) {
             writeName(Tags.REMOVE, remove.key());
         } else if (item instanceof Item.Logged logged) {
@@ -90,6 +92,16 @@ final class BackupWriter {
         } else {
             out.writeByte(Tags.END);
             writeVersion(((Item.End) item).head());
+        }
+    }
+
+    private void writePut(Entry entry, @Nullable Expiry expiry) throws IOException {
+        writeName(expiry == null ? Tags.PUT : Tags.EXPIRING, entry.key());
+        writeVersion(entry.version());
+        writePayload(entry.payload());
+        if (expiry != null) {
+            out.writeUTF(requireNonNull(entry.leaseId()));
+            writeLongs(expiry.remainingMillis(), expiry.deadlineMillis());
         }
     }
 

@@ -68,18 +68,18 @@ final class EntryCut {
 
     /** Returns the head whose state the written items describe. */
     Version run() {
-        Page first = nextPage();
-        head = first.head();
-        if (!first.more()) {
+        Reading first = nextPage();
+        head = first.page().head();
+        if (!first.page().more()) {
             addPage(first);
             return head;
         }
         try (LogTail tail = new LogTail(store, topic, head)) {
             addPage(first);
             while (passed != null) {
-                Page page = nextPage();
-                advance(tail, page);
-                addPage(page);
+                Reading next = nextPage();
+                advance(tail, next.page());
+                addPage(next);
                 catchUp(tail, () -> outdatedBytes > REFRESH_ABOVE_BYTES);
             }
             catchUp(tail, () -> outdated.size() > Limits.MAX_PAGE);
@@ -94,14 +94,18 @@ final class EntryCut {
         }
     }
 
-    private Page nextPage() {
+    private Reading nextPage() {
         Selection range = new Selection.Range("", passed, Limits.MAX_PAGE, Selection.Order.ASCENDING);
-        return store.peek(topic, range, StoreAccess.PAGE_BYTES);
+        return read(range, StoreAccess.PAGE_BYTES);
     }
 
-    private void addPage(Page page) {
-        page.entries().forEach(out::add);
-        passed = page.more() ? lastKey(page) : null;
+    private Reading read(Selection selection, int maxBytes) {
+        return store.call(() -> store.read(topic, selection, maxBytes));
+    }
+
+    private void addPage(Reading reading) {
+        out.addAll(reading);
+        passed = reading.page().more() ? lastKey(reading.page()) : null;
     }
 
     /** Reads the oldest outdated keys while there are too many, and while that reduces their number. */
@@ -123,9 +127,9 @@ final class EntryCut {
     }
 
     private void refresh(LogTail tail, List<String> keys) {
-        Page page = store.peek(topic, Selection.keys(keys), CUT_BYTES);
-        advance(tail, page);
-        page.entries().forEach(this::replaceIfCurrent);
+        Reading reading = read(Selection.keys(keys), CUT_BYTES);
+        advance(tail, reading.page());
+        reading.page().entries().forEach(entry -> replaceIfCurrent(entry, out.expiryOf(entry, reading)));
     }
 
     private void readWithoutAdvancing(int round) {
@@ -133,9 +137,10 @@ final class EntryCut {
         Set<String> leased = new HashSet<>();
         for (int from = 0; from < keys.size(); ) {
             List<String> some = keys.subList(from, Math.min(keys.size(), from + Limits.MAX_PAGE));
-            Page page = store.peek(topic, Selection.keys(some), CUT_BYTES);
+            Reading reading = read(Selection.keys(some), CUT_BYTES);
+            Page page = reading.page();
             for (Entry entry : page.entries()) {
-                replaceIfCurrent(entry);
+                replaceIfCurrent(entry, out.expiryOf(entry, reading));
                 if (entry.leaseId() != null) {
                     leased.add(entry.key());
                 }
@@ -158,15 +163,15 @@ final class EntryCut {
     private void replaceFromLog(Change write) {
         Payload payload = write.payload();
         if (payload != null) {
-            replaceIfCurrent(new Entry(write.key(), payload, write.version(), null));
+            replaceIfCurrent(new Entry(write.key(), payload, write.version(), null), null);
         }
     }
 
-    private void replaceIfCurrent(Entry entry) {
+    private void replaceIfCurrent(Entry entry, @Nullable Expiry expiry) {
         LogTail.Weighed write = outdated.get(entry.key());
         if (write != null && write.change().version().equals(entry.version())) {
             markCurrent(entry.key());
-            out.replace(entry);
+            out.replace(entry, expiry);
         }
     }
 

@@ -5,6 +5,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.TopicOptions;
 import io.distsync.version.Version;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One record in the body of a backup file. The items between a {@link Start} and an {@link End} build one topic in their order. */
 sealed interface Item {
@@ -12,8 +13,8 @@ sealed interface Item {
     /** Starts a topic, whose stored log follows the position. Without a stored log, the position is any earlier head. */
     record Start(String topic, TopicOptions options, Version position) implements Item {}
 
-    /** Creates or replaces an entry. */
-    record Put(Entry entry) implements Item {}
+    /** Creates or replaces an entry. It has an expiry if it has a lease id. */
+    record Put(Entry entry, @Nullable Expiry expiry) implements Item {}
 
     /** Removes an entry, if an earlier item has created it. */
     record Remove(String key) implements Item {}

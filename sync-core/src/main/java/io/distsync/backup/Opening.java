@@ -20,32 +20,35 @@ import org.jspecify.annotations.Nullable;
  */
 record Opening(
         TopicDetails details,
-        Page page,
+        Reading reading,
         FenceListing fences,
         @Nullable History log) {
 
     /** Small, because the openings of a whole window are in memory. */
     private static final int BYTES = 128 * 1024;
 
+    Page page() {
+        return reading.page();
+    }
+
     /** Reads in two round trips. The result is empty if the store has dropped the topic. */
     static CompletionStage<Optional<Opening>> read(StoreRequests store, String topic) {
         CompletionStage<Optional<TopicDetails>> described = store.admin().describe(topic);
-        return store.admin()
-                .peek(topic, Selection.first("", Limits.MAX_PAGE), BYTES)
-                .thenCompose(page -> described.thenCompose(details -> details.isEmpty()
+        return store.read(topic, Selection.first("", Limits.MAX_PAGE), BYTES)
+                .thenCompose(reading -> described.thenCompose(details -> details.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
-                        : readRest(store, topic, details.get(), page)));
+                        : readRest(store, topic, details.get(), reading)));
     }
 
     private static CompletionStage<Optional<Opening>> readRest(
-            StoreRequests store, String topic, TopicDetails details, Page page) {
+            StoreRequests store, String topic, TopicDetails details, Reading reading) {
         CompletionStage<FenceListing> fences = store.admin().listFences(topic, null, Limits.MAX_PAGE);
-        if (!keepsLog(details) || page.more()) {
-            return fences.thenApply(first -> Optional.of(new Opening(details, page, first, null)));
+        if (!keepsLog(details) || reading.page().more()) {
+            return fences.thenApply(first -> Optional.of(new Opening(details, reading, first, null)));
         }
         return fences.thenCombine(
                 store.backend().history(topic, details.oldest(), isSmall(details) ? Limits.MAX_PAGE : 1),
-                (first, log) -> Optional.of(new Opening(details, page, first, log)));
+                (first, log) -> Optional.of(new Opening(details, reading, first, log)));
     }
 
     static boolean keepsLog(TopicDetails details) {

@@ -3,6 +3,7 @@ package io.distsync.backup;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.TopicPart;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * Groups the items of a file into parts. The parts depend only on the items and on the size of a part, so every node builds the same
- * ones. A change to this class changes the meaning of an unfinished restore, and needs a new layout in {@link RestoreMarker}.
+ * ones, apart from the times to live. A change to this class changes the meaning of an unfinished restore, and
+ * needs a new layout in {@link RestoreMarker}.
  *
  * <p>If a topic has several parts, the last one is empty. It is then cheap to send it again, to confirm that the topic is complete.
  */
@@ -29,14 +31,17 @@ final class PartAssembler {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final Set<String> removed = new LinkedHashSet<>();
     private final Map<String, Version> fences = new HashMap<>();
+    private final Map<String, Expiry> expiries = new HashMap<>();
+    private final TimeSource time;
     private Version position;
     private long index;
     private long bytes;
     private int elements;
 
-    PartAssembler(Item.Start start, int partBytes, Consumer<TopicPart> sink) {
+    PartAssembler(Item.Start start, int partBytes, TimeSource time, Consumer<TopicPart> sink) {
         this.start = start;
         this.partBytes = partBytes;
+        this.time = time;
         this.sink = sink;
         this.position = start.position();
     }
@@ -55,8 +60,10 @@ final class PartAssembler {
         if (item instanceof Item.Put put) {
             removed.remove(put.entry().key());
             entries.put(put.entry().key(), put.entry());
+            expiries.compute(put.entry().key(), (key, earlier) -> put.expiry());
         } else if (item instanceof Item.Remove remove) {
             entries.remove(remove.key());
+            expiries.remove(remove.key());
             removed.add(remove.key());
         } else if (item instanceof Item.Logged logged) {
             log.addAll(logged.changes());
@@ -76,6 +83,9 @@ final class PartAssembler {
     }
 
     private TopicPart takePart(boolean last) {
+        long now = time.epochMillis();
+        Map<String, Long> leaseMillis = new HashMap<>();
+        expiries.forEach((key, expiry) -> leaseMillis.put(key, expiry.ttlMillis(now)));
         TopicPart part = new TopicPart(
                 start.topic(),
                 index++,
@@ -85,12 +95,14 @@ final class PartAssembler {
                 log,
                 List.copyOf(entries.values()),
                 List.copyOf(removed),
-                fences);
+                fences,
+                leaseMillis);
         position = part.head();
         log.clear();
         entries.clear();
         removed.clear();
         fences.clear();
+        expiries.clear();
         bytes = 0;
         elements = 0;
         return part;

@@ -1,11 +1,14 @@
 package io.distsync.backup;
 
+import io.distsync.backend.Change;
 import io.distsync.backend.FenceListing;
+import io.distsync.backend.History;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicPart;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.util.HashMap;
@@ -24,6 +27,9 @@ final class PartLoader {
     private final int partBytes;
     private final Predicate<String> topics;
     private @Nullable PartAssembler assembler;
+
+    /** The number of entries with a lease that the audit has seen in the current topic. */
+    private long expiring;
 
     /** The store has lost a part that it had accepted, for example in a failover. Loading again repairs that. */
     static final class LostPartException extends NotAppliedException {
@@ -60,8 +66,8 @@ final class PartLoader {
     }
 
     /**
-     * Checks that each topic is complete and has the head that the file names. The reply to a part cannot show this, because a store
-     * ignores a repeated part just as it ignores a part for the topic of another writer.
+     * Checks that each topic is complete and has the head that the file names, apart from expiries. The reply to a part cannot show
+     * this, because a store ignores a repeated part just as it ignores a part for the topic of another writer.
      */
     void audit(Consumer<BackupFile.Position> onProgress) throws IOException {
         StoreRequests.Window window = store.new Window();
@@ -69,14 +75,18 @@ final class PartLoader {
             if (part.index() == 0 && part.head().revision() == 0) {
                 requireFences(part);
             }
+            expiring = (part.index() == 0 ? 0 : expiring) + part.leaseMillis().size();
             if (part.last()) {
-                window.send(() -> store.admin().describe(part.topic()), details -> requireComplete(part, details));
+                long expiries = expiring;
+                window.send(
+                        () -> store.admin().describe(part.topic()),
+                        details -> requireComplete(part, details, expiries));
             }
         });
         window.drain();
     }
 
-    private void requireComplete(TopicPart last, Optional<TopicDetails> details) {
+    private void requireComplete(TopicPart last, Optional<TopicDetails> details, long maxExpiries) {
         if (details.isEmpty()) {
             if (last.options().idleMillis() == Long.MAX_VALUE) {
                 throw new LostPartException(last.topic());
@@ -86,9 +96,22 @@ final class PartLoader {
         if (last.index() > 0 && store.call(() -> store.admin().load(last))) {
             throw new LostPartException(last.topic());
         }
-        if (!TopicCopy.isSamePosition(details.get().head(), last.head())) {
+        if (!TopicCopy.isSamePosition(details.get().head(), last.head())
+                && !hasOnlyExpired(last, details.get().head(), maxExpiries)) {
             throw foreign(last.topic());
         }
+    }
+
+    /** Returns whether expiries explain the changes after the last part, as far as the first page of the log shows. */
+    private boolean hasOnlyExpired(TopicPart last, Version head, long maxExpiries) {
+        long changes = head.revision() - last.head().revision();
+        if (changes < 1 || changes > maxExpiries) {
+            return false;
+        }
+        History log = store.call(() -> store.backend().history(last.topic(), last.head(), Limits.MAX_PAGE));
+        return log instanceof History.Changes page
+                ? page.changes().stream().allMatch(change -> change.cause() == Change.Cause.EXPIRED)
+                : ((History.Gone) log).oldest().revision() > last.head().revision();
     }
 
     /** A topic without changes has no head that would identify it. */
@@ -112,7 +135,8 @@ final class PartLoader {
     private void forEachPart(Consumer<BackupFile.Position> onProgress, Consumer<TopicPart> action) throws IOException {
         file.forEachItem(manifest, (item, position) -> {
             if (item instanceof Item.Start start) {
-                assembler = topics.test(start.topic()) ? new PartAssembler(start, partBytes, action) : null;
+                assembler =
+                        topics.test(start.topic()) ? new PartAssembler(start, partBytes, store.time(), action) : null;
             } else if (assembler != null) {
                 assembler.add(item);
             }

@@ -98,6 +98,11 @@ final class StoreRequests implements AutoCloseable {
         return call(() -> admin.peek(topic, selection, maxBytes));
     }
 
+    CompletionStage<Reading> read(String topic, Selection selection, int maxBytes) {
+        return admin.peekTimed(topic, selection, maxBytes)
+                .thenApply(reply -> new Reading(reply.page(), reply.remainingMillis(), time.epochMillis()));
+    }
+
     /** Passes each listed name to the action. The store may repeat a name. */
     void forEachTopic(String prefix, Consumer<String> action) {
         String next = null;

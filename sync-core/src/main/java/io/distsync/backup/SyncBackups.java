@@ -17,9 +17,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -35,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * SyncBackups.of(target).restore(file, RestoreOptions.defaults());
  * }</pre>
  *
- * <p>A backup holds the entries, versions, fences and options of each topic, and its log if the topic retains everything. It
- * omits cached values and all entries with a lease or a time to live. Each topic is a state that the topic really had during the
- * backup, but different topics are from different moments.
+ * <p>A backup holds the entries, versions, fences and options of each topic, and its log if the topic retains everything.
+ * Entries with a time to live keep their expiry. It omits cached values and the entries of holders, such as locks and instances.
+ * Each topic is a state that the topic really had during the backup, but different topics are from different moments.
  *
  * <p>Instances are immutable and thread-safe. The operations block, and end with an exception if the thread is interrupted.
  */
@@ -114,7 +116,8 @@ public final class SyncBackups {
      * Writes a backup to a stream while the store stays in use. Flushes the stream, but does not close it. After a failure, the
      * stream has no trailer, so no restore accepts it.
      *
-     * @throws NotAppliedException if the store stays unavailable, has an unfinished restore, or changes too fast to be copied
+     * @throws NotAppliedException if the store stays unavailable, has an unfinished restore, loses data meanwhile, or changes
+     *     too fast to be copied
      */
     public BackupSummary backUp(OutputStream out) throws IOException {
         requireNonNull(out, "out");
@@ -126,9 +129,11 @@ public final class SyncBackups {
     }
 
     /**
-     * Writes a backup to a file while the store stays in use. The file appears atomically once it is complete and on disk, and
-     * replaces an existing file. On a POSIX file system, only its owner can read it.
+     * Writes a backup to a file while the store stays in use. The file appears atomically once it is complete and on disk. On a POSIX
+     * file system, only its owner can read it.
      *
+     * @throws FileAlreadyExistsException if the name exists. A backup never replaces a file, which may be the only good backup
+     * @throws NoSuchFileException if the directory does not exist
      * @throws NotAppliedException as for {@link #backUp(OutputStream)}
      */
     public BackupSummary backUp(Path file) throws IOException {
@@ -136,7 +141,15 @@ public final class SyncBackups {
         if (Files.isDirectory(target)) {
             throw new IllegalArgumentException("a backup needs the name of a file, but " + target + " is a directory");
         }
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(
+                    target.toString(), null, "the file exists, and a backup never replaces one; choose a new name");
+        }
         Path directory = requireNonNull(target.getParent());
+        if (Files.notExists(directory)) {
+            throw new NoSuchFileException(
+                    directory.toString(), null, "the directory for the backup does not exist; create it first");
+        }
         Path partial = Files.createTempFile(directory, ".backup-", ".partial"); // has the permissions rw-------
         try {
             BackupSummary summary;
@@ -144,7 +157,7 @@ public final class SyncBackups {
                 summary = backUp(Channels.newOutputStream(channel));
                 channel.force(true);
             }
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(partial, target); // a rename; unlike ATOMIC_MOVE, it refuses a file that has appeared meanwhile
             forceDirectory(directory);
             return summary;
         } finally {

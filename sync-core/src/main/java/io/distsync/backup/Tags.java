@@ -8,6 +8,7 @@ final class Tags {
 
     static final int START = 'T';
     static final int PUT = 'P';
+    static final int EXPIRING = 'X';
     static final int REMOVE = 'R';
     static final int LOGGED = 'C';
     static final int FENCE = 'F';

@@ -32,7 +32,7 @@ final class TopicCopy {
             head = new EntryCut(store, topic, out).run();
             fences = store.firstFences(topic);
         } else {
-            opening.page().entries().forEach(out::add);
+            out.addAll(opening.reading());
         }
         store.forEachFence(topic, fences, out::fence);
         if (out.needsLog()) {

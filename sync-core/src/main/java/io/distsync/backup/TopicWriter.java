@@ -12,9 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the items of one topic, and omits its leased entries. It writes nothing if the topic has nothing to restore.
+ * Writes the items of one topic, and omits the entries whose leases have a holder. It writes nothing if the topic has nothing to restore.
  *
  * <p>A consumer that resumes from a saved position must notice an omitted entry. A stored log therefore ends with an expiry for each
  * of them. Without a stored log, the head moves off the chain, which resets that consumer.
@@ -27,21 +28,24 @@ final class TopicWriter {
     private final BackupWriter writer;
     private final String topic;
     private final TopicDetails details;
+    private final boolean hasHolders;
     private final Consumer<Item> observer;
     private final Item.Start start;
     private final Tally tally = new Tally();
 
-    /** The leased entries, if the log is stored. */
+    /** The omitted entries, if the log is stored. */
     private final Map<String, Version> omitted = new LinkedHashMap<>();
 
     private long omittedBytes;
     private long logBytes;
     private boolean hasOmitted;
+    private boolean hasExpiring;
 
-    TopicWriter(BackupWriter writer, String topic, Opening opening, Consumer<Item> observer) {
+    TopicWriter(BackupWriter writer, String topic, Opening opening, boolean hasHolders, Consumer<Item> observer) {
         this.writer = writer;
         this.topic = topic;
         this.details = opening.details();
+        this.hasHolders = hasHolders;
         this.observer = observer;
         start = new Item.Start(
                 topic,
@@ -49,16 +53,38 @@ final class TopicWriter {
                 Opening.keepsLog(details) ? details.oldest() : opening.page().head());
     }
 
-    /** Adds an entry whose key is new. */
-    void add(Entry entry) {
+    /** Adds entries whose keys are new. */
+    void addAll(Reading reading) {
+        reading.page().entries().forEach(entry -> add(entry, expiryOf(entry, reading)));
+    }
+
+    /**
+     * Returns the end of an entry that expires by time, or {@code null} for any other entry. The leases in a topic without holders
+     * protect from duplicates, so neither a wrong clock nor the time until the restore may shorten them.
+     */
+    @Nullable
+    Expiry expiryOf(Entry entry, Reading reading) {
+        Long remaining = reading.remainingMillis().get(entry.key());
+        if (remaining == null || !expiresByTime(entry)) {
+            return null;
+        }
+        return new Expiry(remaining, hasHolders ? reading.wallMillis() + remaining : Long.MAX_VALUE);
+    }
+
+    private boolean expiresByTime(Entry entry) {
         String lease = entry.leaseId();
-        if (lease == null) {
+        return lease != null && (!hasHolders || new LeaseRule.Set(lease, 1).isFixed());
+    }
+
+    private void add(Entry entry, @Nullable Expiry expiry) {
+        hasExpiring |= expiresByTime(entry);
+        if (entry.leaseId() == null || expiry != null) {
             tally.entries++;
             tally.stateBytes += entry.payload().bytes().length;
-            write(new Item.Put(entry));
+            write(new Item.Put(entry, expiry));
             return;
         }
-        if (new LeaseRule.Set(lease, 1).isFixed()) {
+        if (expiresByTime(entry)) {
             tally.omittedExpiring++;
         } else {
             tally.omittedLeases++;
@@ -67,10 +93,11 @@ final class TopicWriter {
     }
 
     /** Adds an entry whose key may have been added before. */
-    void replace(Entry entry) {
-        if (entry.leaseId() == null) {
+    void replace(Entry entry, @Nullable Expiry expiry) {
+        hasExpiring |= expiresByTime(entry);
+        if (entry.leaseId() == null || expiry != null) {
             forget(entry.key());
-            write(new Item.Put(entry));
+            write(new Item.Put(entry, expiry));
         } else {
             remove(entry.key());
             omit(entry);
@@ -110,7 +137,7 @@ final class TopicWriter {
 
     /** Returns whether the topic is known to use leases. */
     boolean hasLeases() {
-        return hasOmitted || details.longestLeaseMillis() > 0;
+        return hasOmitted || hasExpiring || details.longestLeaseMillis() > 0;
     }
 
     void fence(String name, Version token) {
@@ -140,8 +167,7 @@ final class TopicWriter {
         tally.mostExpiring = new Manifest.Maximum(tally.omittedExpiring, topic);
         tally.stateBytes =
                 Math.max(tally.stateBytes, logBytes); // A store may share a value between its entry and its log.
-        if (tally.omittedLeases > 0
-                && tally.omittedExpiring == 0) { // Otherwise the longest lease may be a time to live.
+        if (tally.omittedLeases > 0 && !hasExpiring) { // Otherwise the longest lease may be a time to live.
             tally.longestLease = new Manifest.Maximum(details.longestLeaseMillis(), topic);
         }
         return tally;

@@ -6,6 +6,7 @@ import static io.distsync.backup.DirectStore.put;
 import static io.distsync.backup.DirectStore.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Change;
@@ -20,7 +21,9 @@ import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -72,13 +75,15 @@ class BackupTest extends BackupTestBase {
     }
 
     @Test
-    void fileIsPrivateAndSurvivesAFailedBackup() throws IOException {
+    void fileIsPrivateAndAFailedBackupLeavesNone() throws IOException {
         fillSource();
         BackupSummary first = backUp(source);
 
-        assertThatThrownBy(() -> backUp(InterceptedBackend.before(source, "peek", "state", count -> {
-                    throw new RejectedException("refused");
-                })))
+        SyncBackend refusing = InterceptedBackend.before(source, "peek", "state", count -> {
+            throw new RejectedException("refused");
+        });
+
+        assertThatThrownBy(() -> backups(refusing).backUp(file.resolveSibling("second.backup")))
                 .hasMessage("refused");
 
         assertThat(SyncBackups.verify(file)).isEqualTo(first);
@@ -88,6 +93,38 @@ class BackupTest extends BackupTestBase {
         assumeTrue(file.getFileSystem().supportedFileAttributeViews().contains("posix"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void existingFileIsNeverReplaced() throws IOException {
+        BackupSummary first = backUp(source);
+        Path late = file.resolveSibling("late.backup");
+        SyncBackups overtaken =
+                backups(source).withProgress(progress -> assertDoesNotThrow(() -> Files.writeString(late, "other")));
+
+        assertThatThrownBy(() -> backups(source).backUp(file))
+                .isInstanceOf(FileAlreadyExistsException.class)
+                .hasMessageContaining("choose a new name");
+        assertThatThrownBy(() -> overtaken.backUp(late)).isInstanceOf(FileAlreadyExistsException.class);
+
+        assertThat(SyncBackups.verify(file)).isEqualTo(first);
+        assertThat(late).hasContent("other");
+    }
+
+    @Test
+    void symbolicLinkIsNeverReplaced() throws IOException {
+        assumeTrue(file.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Files.createSymbolicLink(file, file.resolveSibling("missing"));
+
+        assertThatThrownBy(() -> backups(source).backUp(file)).isInstanceOf(FileAlreadyExistsException.class);
+        assertThat(file).isSymbolicLink();
+    }
+
+    @Test
+    void missingDirectoryIsNamed() {
+        assertThatThrownBy(() -> backups(source).backUp(file.resolve("nested.backup")))
+                .isInstanceOf(NoSuchFileException.class)
+                .hasMessage(file + ": the directory for the backup does not exist; create it first");
     }
 
     @Test
@@ -109,7 +146,7 @@ class BackupTest extends BackupTestBase {
     }
 
     @Test
-    @DisplayName("K3: leased entries and caches are omitted and counted")
+    @DisplayName("K3: the entries of holders are omitted and counted, and caches are omitted")
     void leasedEntriesAndCachesAreOmittedAndCounted() throws IOException {
         from.write("lock:report", leased("holder", Duration.ofSeconds(20)));
         from.write("events:orders", put("e", "1"), leased("receipt", Duration.ofHours(1)));
@@ -119,11 +156,11 @@ class BackupTest extends BackupTestBase {
         BackupSummary summary = backUp(source);
         restore(target);
 
-        assertThat(summary.omittedLeases()).isEqualTo(2);
-        assertThat(summary.omittedExpiring()).isEqualTo(1);
+        assertThat(summary.omittedLeases()).isEqualTo(1);
+        assertThat(summary.omittedExpiring()).isZero();
         assertThat(summary.longestLease()).isEqualTo(Duration.ofSeconds(20));
         assertThat(to.topics()).containsExactly("events:orders", "sessions", "sync.restore");
-        assertThat(to.entries("sessions")).extracting(Entry::key).containsExactly("b");
+        assertThat(to.entries("sessions")).extracting(Entry::key).containsExactly("a", "b");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,7 @@ abstract class BackupTestBase {
     }
 
     final BackupSummary backUp(SyncBackend backend) throws IOException {
+        Files.deleteIfExists(file);
         return backups(backend).backUp(file);
     }
 

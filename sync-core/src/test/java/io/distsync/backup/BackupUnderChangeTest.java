@@ -11,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
-import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.NotAppliedException;
@@ -136,9 +136,9 @@ class BackupUnderChangeTest extends BackupTestBase {
         AtomicInteger pages = new AtomicInteger();
         SyncBackend failingOver = new InterceptedBackend(source, (operation, topic, request) -> request.get()) {
             @Override
-            public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+            public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
                 boolean lost = topic.equals(TOPIC) && pages.incrementAndGet() > 3;
-                return (lost ? promoted : source).admin().orElseThrow().peek(topic, selection, maxBytes);
+                return (lost ? promoted : source).admin().orElseThrow().peekTimed(topic, selection, maxBytes);
             }
         };
 
@@ -151,12 +151,12 @@ class BackupUnderChangeTest extends BackupTestBase {
 
     @Test
     void topicThatIsDroppedIsLeftOut() throws IOException {
-        from.fill(TOPIC, PLAIN, 3_000, "1");
+        from.fill(TOPIC, PLAIN.withIdleMillis(60_000), 3_000, "1");
         StoreAdmin empty = newStore().admin().orElseThrow();
         AtomicInteger pages = new AtomicInteger();
         SyncBackend dropping = new InterceptedBackend(source, (operation, topic, request) -> {
             if (topic.equals(TOPIC) && pages.addAndGet(operation.equals("peek") ? 1 : 0) > 2) {
-                return operation.equals("peek") ? empty.peek(topic, Selection.none(), 1) : empty.describe(topic);
+                return operation.equals("peek") ? empty.peekTimed(topic, Selection.none(), 1) : empty.describe(topic);
             }
             return request.get();
         });

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -47,10 +48,24 @@ class CheckpointBackupTest extends BackupTestBase {
 
     /** Backs up, and runs a change in each attempt before the topic is copied. */
     private void backUpWith(String topic, IntConsumer change) throws IOException {
-        backUp(InterceptedBackend.before(source, "describe", topic, attempt -> {
-            attempts.incrementAndGet();
-            change.accept(attempt);
+        backUp(beforeEachCopy(copied -> {
+            if (copied.equals(topic)) {
+                change.accept(attempts.getAndIncrement());
+            }
         }));
+    }
+
+    /** Each attempt to copy a topic starts with its description. The checks at the end start with a second read of the marker. */
+    private InterceptedBackend beforeEachCopy(Consumer<String> action) {
+        AtomicInteger markerReads = new AtomicInteger();
+        return new InterceptedBackend(source, (operation, topic, request) -> {
+            if (topic.equals(RestoreMarker.TOPIC)) {
+                markerReads.incrementAndGet();
+            } else if (operation.equals("describe") && markerReads.get() < 2) {
+                action.accept(topic);
+            }
+            return request.get();
+        });
     }
 
     /** Appends an event, and waits until the stored record shows it. */
@@ -81,13 +96,10 @@ class CheckpointBackupTest extends BackupTestBase {
         ordered.forEach(topic -> from.fence(topic, "owner", new Version(1, 1, 0)));
         List<String> read = new ArrayList<>();
 
-        backUp(new InterceptedBackend(source, (operation, topic, request) -> {
-            if (operation.equals("describe")) {
-                read.add(topic);
-                from.fence("readmodel:late", "owner", new Version(1, 1, 0));
-                from.fence("readmodel:later" + read.size() / 3, "owner", new Version(1, 1, 0));
-            }
-            return request.get();
+        backUp(beforeEachCopy(topic -> {
+            read.add(topic);
+            from.fence("readmodel:late", "owner", new Version(1, 1, 0));
+            from.fence("readmodel:later" + read.size() / 3, "owner", new Version(1, 1, 0));
         }));
 
         assertThat(read).containsSubsequence(ordered);

@@ -10,6 +10,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -89,6 +90,11 @@ class InterceptedBackend extends DelegatingBackend implements StoreAdmin {
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
         return call("peek", topic, () -> admin.peek(topic, selection, maxBytes));
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
+        return call("peek", topic, () -> admin.peekTimed(topic, selection, maxBytes));
     }
 
     @Override

@@ -57,6 +57,10 @@ record AdminUnderTest(StoreAdmin async) {
         return answer(async.peek(topic.name(), selection, maxBytes));
     }
 
+    TimedPage peekTimed(TopicUnderTest topic, Selection selection) {
+        return answer(async.peekTimed(topic.name(), selection, Integer.MAX_VALUE));
+    }
+
     /** Reads all pages. */
     Map<String, Version> fences(TopicUnderTest topic, int limit) {
         Map<String, Version> tokens = new HashMap<>();
@@ -82,5 +86,9 @@ record AdminUnderTest(StoreAdmin async) {
 
     void raiseEpoch(long minimum) {
         answer(async.raiseEpoch(minimum));
+    }
+
+    long epochFloor() {
+        return answer(async.readEpochFloor());
     }
 }

@@ -321,6 +321,45 @@ abstract class LoadCases {
         assertThat(topic.history(source.before(6), 10)).isInstanceOf(History.Gone.class);
     }
 
+    @Test
+    @Needs(TIME)
+    @DisplayName("B80: loaded leases keep their time, and no entry expires before the last part")
+    void leasesEndAfterTheLastPart(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {
+        Version head = new Version(1_000, 9, 1);
+        Duration brief = Duration.ofSeconds(10);
+        long hour = Duration.ofHours(1).toMillis();
+        String fixed = ((LeaseRule.Set) LeaseRule.fixed(brief)).id();
+        Entry receipt = new Entry("", payload("1"), head, "odd \u00e4 \u0000");
+        Entry freed = new Entry("freed", payload("2"), head, null);
+        List<Entry> first = List.of(
+                receipt,
+                new Entry("brief", payload("1"), head, fixed),
+                new Entry("freed", payload("1"), head, fixed),
+                new Entry("removed", payload("1"), head, fixed));
+        Map<String, Long> times = new HashMap<>();
+        first.forEach(entry -> times.put(entry.key(), entry.equals(receipt) ? hour : brief.toMillis()));
+
+        admin.loadAll(List.of(
+                new TopicPart(topic.name(), 0, false, EVERYTHING, head, List.of(), first, List.of(), Map.of(), times)));
+        store.advancePast(brief);
+        admin.peek(topic, Selection.first("", 10), 100);
+        admin.loadAll(List.of(new TopicPart(
+                topic.name(), 1, true, EVERYTHING, head, List.of(), List.of(freed), List.of("removed"), Map.of())));
+        store.advancePast(brief);
+
+        assertThat(topic.entry("brief")).isNull();
+        assertThat(topic.log(head))
+                .extracting(change -> change.cause() + " " + change.key())
+                .containsExactly("EXPIRED brief");
+        TimedPage left = admin.peekTimed(topic, Selection.first("", 10));
+        assertThat(left.page().entries()).containsExactly(receipt, freed);
+        assertThat(left.remainingMillis()).containsOnlyKeys("");
+        assertThat(left.remainingMillis().get("")).isBetween(hour - 600_000, hour - 2 * brief.toMillis());
+        store.advancePast(Duration.ofHours(1));
+        assertThat(topic.entry("")).isNull();
+        assertThat(admin.describe(topic).longestLeaseMillis()).isZero();
+    }
+
     private static SourceTopic threeCommits(TopicUnderTest topic, TopicOptions options) {
         return new SourceTopic(topic, options)
                 .apply(put("a"), put("b"))

@@ -186,6 +186,24 @@ abstract class LoadedTopicCases {
         assertThat(store.topic("new").put("a", "1").epoch()).isGreaterThanOrEqualTo(minimum);
     }
 
+    @Test
+    @Needs(TIME)
+    @DisplayName("B82: the epoch floor covers the raised epoch and the epochs of dropped topics")
+    void epochFloorCoversRaisedAndDroppedEpochs(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {
+        long minimum = epochAhead(store);
+        admin.raiseEpoch(minimum);
+        assertThat(admin.epochFloor()).isGreaterThanOrEqualTo(minimum);
+        Duration idle = Duration.ofMinutes(10);
+        store.advance(Duration.ofSeconds(1));
+        Version token = topic.withOptions(TopicOptions.defaults().withIdleMillis(idle.toMillis()))
+                .put("a", "1");
+
+        store.advancePastIdle(idle);
+
+        assertThat(admin.find(topic)).isEmpty();
+        assertThat(admin.epochFloor()).isGreaterThanOrEqualTo(token.epoch());
+    }
+
     /** Returns an epoch that the store has not reached. It is only slightly ahead, because other cases share the store. */
     private static long epochAhead(StoreUnderTest store) {
         return store.topic("probe").put("a", "1").epoch() + 5;

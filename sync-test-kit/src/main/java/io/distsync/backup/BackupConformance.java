@@ -9,6 +9,7 @@ import static io.distsync.backup.DirectStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.LeaseOptions;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncService;
 import io.distsync.Versioned;
@@ -24,6 +25,7 @@ import io.distsync.event.Accounts;
 import io.distsync.event.EventHandler;
 import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.Expected;
+import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
 import io.distsync.event.RecordedEvent;
 import io.distsync.job.JobRun;
@@ -230,6 +232,31 @@ public abstract class BackupConformance {
         assertThat(restored.startHandler(handled::add).whenProcessed(next)).succeedsWithin(BOUND);
         assertThat(restored.sum.get(Accounts.SUM)).contains(shared + 700);
         assertThat(handled).endsWith(200L, 400L).hasSizeLessThanOrEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K3: command ids, event ids and entries with a time to live survive")
+    void protectionFromDuplicatesSurvives(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        Shop old = start(stores.source());
+        List<NewEvent<Accounts.Event>> payment =
+                List.of(NewEvent.of("payment-17", Accounts.booked(1).get(0)));
+        old.accounts.handle("account", "request-42", 300L);
+        old.events.appendOnce("payments", Expected.any(), payment);
+        Versioned<String> offer = old.service.map(Shop.PRICES).put("tea", "2", LeaseOptions.ttl(Duration.ofHours(1)));
+
+        move(stores);
+        Shop restored = start(stores.target());
+
+        assertThat(restored.accounts.handle("account", "request-42", 300L).state())
+                .isEqualTo(300);
+        restored.events.appendOnce("payments", Expected.any(), payment);
+        assertThat(restored.events.read("payments", 0, 10)).hasSize(1);
+        assertThat(restored.service.map(Shop.PRICES).get("tea")).contains(offer);
+        assertThat(new DirectStore(stores.target()).entries("prices"))
+                .extracting(Entry::leaseId)
+                .doesNotContainNull();
     }
 
     /** Returns the number of appended events, each of which has the amount 1. */

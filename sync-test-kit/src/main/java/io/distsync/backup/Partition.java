@@ -13,6 +13,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -103,6 +104,11 @@ final class Partition implements SyncBackend, StoreAdmin {
     }
 
     @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
+        return admin.peekTimed(prefix + topic, selection, maxBytes);
+    }
+
+    @Override
     public CompletionStage<FenceListing> listFences(String topic, @Nullable String cursor, int limit) {
         return admin.listFences(prefix + topic, cursor, limit);
     }
@@ -118,7 +124,8 @@ final class Partition implements SyncBackend, StoreAdmin {
                 part.log(),
                 part.entries(),
                 part.removedKeys(),
-                part.fences()));
+                part.fences(),
+                part.leaseMillis()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -37,8 +38,13 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
 
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return peekTimed(topic, selection, maxBytes).thenApply(TimedPage::page);
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
         return CompletableFuture.completedFuture(backend.inExisting(
-                topic, Page.NOTHING, store -> store.inspect(selection, maxBytes, backend.now(store))));
+                topic, TimedPage.NOTHING, store -> store.inspectTimed(selection, maxBytes, backend.now(store))));
     }
 
     @Override

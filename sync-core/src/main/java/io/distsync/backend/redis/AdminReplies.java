@@ -1,6 +1,8 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.FenceListing;
+import io.distsync.backend.Page;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
@@ -40,6 +42,16 @@ final class AdminReplies {
         return oldest.revision() == 0
                 ? Retention.everything()
                 : Retention.changes(Math.max(0, head.revision() - oldest.revision()) + Limits.MAX_MUTATIONS);
+    }
+
+    static TimedPage timedPage(String topic, List<?> reply) {
+        Page page = Replies.read(topic, reply);
+        List<?> times = Replies.list(reply, 2);
+        Map<String, Long> remaining = new HashMap<>();
+        for (int i = 0; i < times.size(); i += 2) {
+            remaining.put(KeyEncoding.decode(Replies.bytes(times, i)), Replies.number(times, i + 1));
+        }
+        return new TimedPage(page, remaining);
     }
 
     static FenceListing fences(String topic, List<?> reply) {

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.TopicFilter;
@@ -53,8 +54,34 @@ final class EpochFloors {
                         .exceptionallyCompose(EpochFloors::incomplete));
     }
 
+    /** Returns the lowest epoch above the floors of all slots, or 0 if no slot has a floor. */
+    CompletionStage<Long> readHighest() {
+        return readSlots(0, 0)
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(Failures.ofQuery("the read of the epoch floor", failure)));
+    }
+
+    private CompletionStage<Long> readSlots(int from, long highest) {
+        int to = endOfBatch(from);
+        return from >= to
+                ? completedFuture(highest)
+                : Stages.all(IntStream.range(from, to).boxed().toList(), this::readSlot)
+                        .thenCompose(epochs -> readSlots(to, epochs.stream().reduce(highest, Math::max)));
+    }
+
+    /** Ignores a malformed floor, as the scripts do. */
+    private CompletionStage<Long> readSlot(int slot) {
+        return topology.on(slot, server -> server.call(commands -> commands.get(names.floor(slot))))
+                .thenApply(stored -> stored == null ? "" : new String(stored, US_ASCII))
+                .thenApply(floor -> floor.matches("[0-9]{1,16}") ? Long.parseLong(floor) + 1 : 0);
+    }
+
+    private int endOfBatch(int from) {
+        return Math.min(from + BATCH, names.isCluster() ? SlotHash.SLOT_COUNT : 1);
+    }
+
     private CompletionStage<Void> raiseSlots(int from, long floor) {
-        int to = Math.min(from + BATCH, names.isCluster() ? SlotHash.SLOT_COUNT : 1);
+        int to = endOfBatch(from);
         return from >= to
                 ? completedFuture(null)
                 : Stages.all(IntStream.range(from, to).boxed().toList(), slot -> run(slot, floor, names.floor(slot)))

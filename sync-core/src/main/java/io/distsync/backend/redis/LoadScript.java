@@ -1,9 +1,11 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.KeyEncoding;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a part for {@code load.lua}. Redis does not roll a script back, so this class rejects what would fail there. */
 final class LoadScript {
@@ -31,8 +34,13 @@ final class LoadScript {
                 VersionEncoding.bytes(part.position()),
                 VersionEncoding.bytes(part.head())));
         addList(arguments, log(part).stream());
-        addList(arguments, part.entries().stream().flatMap(LoadScript::fields));
+        addList(arguments, part.entries().stream().flatMap(entry -> fields(entry, part.leaseOf(entry))));
         addList(arguments, named(part.entries().stream().map(Entry::key)).flatMap(key -> Stream.of(ascii(0), key)));
+        addList(
+                arguments,
+                Stream.concat(
+                        part.entries().stream().flatMap(entry -> lease(entry.key(), part.leaseOf(entry))),
+                        part.removedKeys().stream().flatMap(key -> lease(key, null))));
         addList(arguments, part.removedKeys().stream().flatMap(key -> Stream.of(field('v', key), field('p', key))));
         addList(arguments, named(part.removedKeys().stream()));
         addList(
@@ -84,10 +92,18 @@ final class LoadScript {
         }
     }
 
-    private static Stream<byte[]> fields(Entry entry) {
+    private static Stream<byte[]> lease(String key, LeaseRule.@Nullable Set lease) {
+        return Stream.of(
+                KeyEncoding.encode(key),
+                ascii(lease == null ? 0 : lease.ttlMillis()),
+                ascii(lease != null && lease.isFixed() ? 1 : 0));
+    }
+
+    private static Stream<byte[]> fields(Entry entry, LeaseRule.@Nullable Set lease) {
+        String version = new String(VersionEncoding.bytes(entry.version()), US_ASCII);
         return Stream.of(
                 field('v', entry.key()),
-                VersionEncoding.bytes(entry.version()),
+                KeyEncoding.encode(lease == null ? version : version + " " + lease.ttlMillis() + " " + lease.id()),
                 field('p', entry.key()),
                 entry.payload().bytes());
     }

@@ -4,6 +4,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -50,8 +51,13 @@ final class RedisStoreAdmin implements StoreAdmin {
 
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return peekTimed(topic, selection, maxBytes).thenApply(TimedPage::page);
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
         byte[][] arguments = ScriptArguments.peek(topic, selection, maxBytes);
-        return router.runIdempotent(Kind.PEEK, topic, arguments, reply -> Replies.read(topic, reply));
+        return router.runIdempotent(Kind.PEEK, topic, arguments, reply -> AdminReplies.timedPage(topic, reply));
     }
 
     @Override
@@ -77,21 +83,22 @@ final class RedisStoreAdmin implements StoreAdmin {
     public CompletionStage<Boolean> load(TopicPart part) {
         String topic = part.topic();
         byte[][] arguments = LoadScript.arguments(part, maxPayloadBytes);
-        return announceIdleTime(part)
+        return announceSweep(part)
                 .thenCompose(announced -> router.sendCommit(
                         topic,
                         server -> server.run(Kind.LOAD, names.keys(topic), arguments)
                                 .thenApply(reply -> AdminReplies.loaded(topic, reply))));
     }
 
-    /** Makes the nodes sweep the slot of a topic that can become idle. */
-    private CompletionStage<Void> announceIdleTime(TopicPart part) {
-        long idleMillis = part.options().idleMillis();
-        if (!part.last() || idleMillis == Long.MAX_VALUE) {
+    /** Makes the nodes sweep the slot of a topic that can become idle or has leases. */
+    private CompletionStage<Void> announceSweep(TopicPart part) {
+        long dueMillis = part.leaseMillis().values().stream()
+                .reduce(part.last() ? part.options().idleMillis() : Long.MAX_VALUE, Math::min);
+        if (dueMillis == Long.MAX_VALUE) {
             return CompletableFuture.completedFuture(null);
         }
         int slot = names.slot(part.topic());
-        dueSlots.expect(slot, idleMillis);
+        dueSlots.expect(slot, dueMillis);
         return dueSlots.announce(slot).exceptionally(failure -> {
             throw Failures.ofRead(part.topic(), failure);
         });
@@ -101,5 +108,10 @@ final class RedisStoreAdmin implements StoreAdmin {
     public CompletionStage<Void> raiseEpoch(long minimum) {
         EpochFloors.checkEpoch(minimum);
         return floors.raise(minimum);
+    }
+
+    @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return floors.readHighest();
     }
 }

@@ -6,6 +6,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -34,12 +35,22 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
 
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        checkPeek(topic, selection, maxBytes);
+        return backend.callIfOpen(() -> admin.peek(topic, selection, maxBytes));
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
+        checkPeek(topic, selection, maxBytes);
+        return backend.callIfOpen(() -> admin.peekTimed(topic, selection, maxBytes));
+    }
+
+    private static void checkPeek(String topic, Selection selection, int maxBytes) {
         Limits.checkTopic(topic);
         requireNonNull(selection, "selection");
         if (maxBytes < 1) {
             throw new IllegalArgumentException("maxBytes must be positive, but is " + maxBytes);
         }
-        return backend.callIfOpen(() -> admin.peek(topic, selection, maxBytes));
     }
 
     @Override

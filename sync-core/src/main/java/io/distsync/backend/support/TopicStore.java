@@ -21,6 +21,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
@@ -271,7 +272,7 @@ public final class TopicStore {
 
     /** Returns the earliest lease deadline in milliseconds, or {@link Long#MAX_VALUE} if no entry has a lease. */
     public long nextDueMillis() {
-        return leases == null ? Long.MAX_VALUE : leases.nextDeadlineMillis();
+        return leases == null || loading ? Long.MAX_VALUE : leases.nextDeadlineMillis();
     }
 
     /** Returns whether the backend may drop the topic: its idle time has elapsed, and it has no leases or fences. */
@@ -351,7 +352,7 @@ public final class TopicStore {
      * {@link #read} can expire it.
      */
     public @Nullable Page peek(Selection selection, long now) {
-        if (leases != null && leases.hasDue(Math.max(now, nowMillis))) {
+        if (leases != null && !loading && leases.hasDue(Math.max(now, nowMillis))) {
             return null;
         }
         return selection == Selection.none() ? new Page(head(), List.of(), false) : select(selection);
@@ -431,6 +432,19 @@ public final class TopicStore {
             }
         }
         return new Page(head(), entries, false);
+    }
+
+    /** Implements {@link StoreAdmin#peekTimed} under the rules of {@link #inspect}. */
+    public TimedPage inspectTimed(Selection selection, int maxBytes, long now) {
+        Page page = inspect(selection, maxBytes, now);
+        Map<String, Long> remaining = new HashMap<>();
+        for (Entry entry : page.entries()) {
+            StoredEntry stored = entry.leaseId() == null ? null : table.get(entry.key());
+            if (stored != null) {
+                remaining.put(entry.key(), stored.deadlineMillis - Math.max(now, nowMillis));
+            }
+        }
+        return new TimedPage(page, remaining);
     }
 
     /** Local mode can hold an object that has no encoded form. */
@@ -527,7 +541,12 @@ public final class TopicStore {
         for (Entry entry : part.entries()) {
             unload(entry.key());
             Change written = TopicLoader.written(entry);
-            table.add(new StoredEntry(entry.key(), written));
+            StoredEntry stored = new StoredEntry(entry.key(), written);
+            table.add(stored);
+            LeaseRule.Set lease = part.leaseOf(entry);
+            if (lease != null) {
+                leases().set(stored, lease, nowMillis);
+            }
             if (footprint != null) {
                 footprint.onLoaded(written);
             }
@@ -541,6 +560,7 @@ public final class TopicStore {
     private void unload(String key) {
         StoredEntry entry = table.get(key);
         if (entry != null) {
+            clearLease(entry);
             table.remove(entry);
             if (footprint != null) {
                 footprint.onUnloaded(entry.written);
@@ -732,7 +752,7 @@ public final class TopicStore {
     // --- leases -----------------------------------------------------------------------------------------------------
 
     private boolean isDue() {
-        return leases != null && leases.hasDue(nowMillis);
+        return leases != null && !loading && leases.hasDue(nowMillis);
     }
 
     private LeaseIndex leases() {

@@ -1,15 +1,17 @@
 -- Stores one part of a restored topic. This script starts with topic.lua.
 --
 -- ARGV[2..]  index of the part, 1 for the last part, idle time in ms (0: never), position, head after the part
---            six lists, each of which starts with its length:
+--            seven lists, each of which starts with its length:
 --              for each commit: stream id, log record before its time, log record after its time
 --              the fields and values of the entries; the score and key of each for the name index
+--              for each entry and each removed entry: key, time to live (0: no lease), 1 if the lease is fixed
 --              the fields of the removed entries; their keys
 --              the fields and tokens of the fences
 -- Reply      C(ommitted), 1 if this call applied the part, or 0 if it ignored the part
 --            R(ejected), reason
 --
--- Until the last part, the field `loading` holds the index of the next part and the head before it.
+-- Until the last part, the field `loading` holds the index of the next part and the head before it. No entry expires
+-- meanwhile, because that would move the head.
 
 local index, last, position, head = tonumber(ARGV[2]), ARGV[3] == '1', ARGV[5], ARGV[6]
 
@@ -58,6 +60,16 @@ for i = from, to, 3 do
 end
 applyList('HSET', S.kv)
 applyList('ZADD', S.names)
+from, to = nextList()
+for i = from, to, 3 do
+  local ttl = tonumber(ARGV[i + 1])
+  if ttl > 0 then
+    redis.call('ZADD', S.leases, text(S.now + ttl), ARGV[i])
+    S.longestTtl = math.max(S.longestTtl, ARGV[i + 2] == '1' and 1 or ttl)
+  elseif S.longestTtl > 0 then
+    redis.call('ZREM', S.leases, ARGV[i])
+  end
+end
 applyList('HDEL', S.kv)
 applyList('ZREM', S.names)
 if applyList('HSET', S.kv) then
@@ -71,5 +83,8 @@ save(true)
 if last then
   redis.call('HSET', S.young, '', string.rep('-', 65)) -- commit.lua explains this field
   redis.call('HDEL', S.kv, 'loading')
+elseif S.longestTtl > 0 then
+  redis.call('ZREM', S.due, S.topic)
+  redis.call('ZREM', S.expiring, S.topic)
 end
 return {'C', 1}

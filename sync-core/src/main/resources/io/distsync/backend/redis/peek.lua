@@ -2,7 +2,7 @@
 -- topic.lua.
 --
 -- ARGV[2..]  size of the payloads at which the page ends, a selection
--- Reply      as for read.lua
+-- Reply      as for read.lua, then a list with the key and the remaining time in ms of each leased entry
 
 local maxBytes = tonumber(ARGV[2])
 
@@ -28,7 +28,7 @@ local function readKeys()
 end
 
 if S.missing then
-  return {'P', {S.absent, 0}}
+  return {'P', {S.absent, 0}, {}}
 end
 local page = ARGV[3] == 'r' and readPage(3, maxBytes) or readKeys()
 if next(S.changed) then
@@ -37,4 +37,11 @@ if next(S.changed) then
     redis.call('ZADD', S.due, text(S.now), S.topic) -- the sweep finds the end of the idle time
   end
 end
-return {'P', page}
+local remaining = {}
+for i = 3, #page, 4 do
+  local entry, n = entryOf(page[i]), #remaining
+  if entry.lease then
+    remaining[n + 1], remaining[n + 2] = entry.key, math.max(1, entry.deadline - S.now)
+  end
+end
+return {'P', page, remaining}

@@ -150,7 +150,7 @@ local function entryOf(key, field)
           end
           entry.deadline = math.min(S.restart + entry.ttl, S.grace)
         end
-        entry.due = entry.deadline <= S.now
+        entry.due = entry.deadline <= S.now and not redis.call('HGET', S.kv, 'loading') -- see load.lua
       else
         entry.lease = nil
       end

@@ -1,8 +1,8 @@
 package io.distsync.backend.jdbc;
 
 import io.distsync.backend.FenceListing;
-import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicPart;
 import io.distsync.version.Version;
@@ -26,7 +26,7 @@ interface AdminStatements {
 
     Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException;
 
-    Page peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
+    TimedPage peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
 
     Version positionBefore(Connection connection, String topic, int changes) throws SQLException;
 
@@ -38,4 +38,7 @@ interface AdminStatements {
 
     /** Raises the lowest epoch of later changes, for every prefix. */
     void raiseEpoch(Connection connection, long minimum, Dialect.Locking locking) throws SQLException;
+
+    /** Returns the highest of the raised epoch and the epochs of dropped topics, for every prefix. */
+    long epochFloor(Connection connection) throws SQLException;
 }

@@ -5,6 +5,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -42,6 +43,11 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
 
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return peekTimed(topic, selection, maxBytes).thenApply(TimedPage::page);
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
         return read(
                 "the read of topic '" + topic + "'",
                 (dialect, connection) -> dialect.admin().peek(connection, settings.stored(topic), selection, maxBytes));
@@ -81,6 +87,13 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
                     return minimum;
                 })
                 .thenAccept(raised -> {});
+    }
+
+    @Override
+    public CompletionStage<Long> readEpochFloor() {
+        return read(
+                "the read of the epoch floor",
+                (dialect, connection) -> dialect.admin().epochFloor(connection));
     }
 
     /** The wait for a turn counts towards the timeout. */

@@ -3,9 +3,11 @@ package io.distsync.backend.jdbc;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.FenceListing;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
@@ -50,7 +52,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
     }
 
     @Override
-    public Page peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException {
+    public TimedPage peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException {
         return dialect.call(
                 connection,
                 dialect.callOf("sync_peek", 6),
@@ -84,7 +86,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             throws SQLException {
         return dialect.call(
                 connection,
-                dialect.callOf("sync_load", 28),
+                dialect.callOf("sync_load", 31),
                 false,
                 arguments -> {
                     arguments.text(topic).bigint(part.index()).bool(part.last()).options(part.options());
@@ -106,6 +108,16 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 false,
                 arguments -> arguments.bigint(minimum).millis(locking.timeout()),
                 ResultSet::next);
+    }
+
+    @Override
+    public long epochFloor(Connection connection) throws SQLException {
+        return dialect.call(
+                connection,
+                dialect.callOf("sync_epoch_floor", 0),
+                false,
+                arguments -> {},
+                row -> PostgresDialect.only(row).getLong(1));
     }
 
     private static List<Name> toNames(ResultSet rows) throws SQLException {
@@ -131,16 +143,21 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 options);
     }
 
-    private static Page toPage(ResultSet rows) throws SQLException {
+    private static TimedPage toPage(ResultSet rows) throws SQLException {
         Version head = rows.next() ? PostgresReplies.version(rows) : Version.ABSENT;
         List<Entry> entries = new ArrayList<>();
+        Map<String, Long> remaining = new HashMap<>();
         while (rows.next()) {
             if (rows.getString("tag").equals("more")) {
-                return new Page(head, entries, true);
+                return new TimedPage(new Page(head, entries, true), remaining);
             }
-            entries.add(PostgresReplies.entry(rows));
+            Entry entry = PostgresReplies.entry(rows);
+            entries.add(entry);
+            if (entry.leaseId() != null) {
+                remaining.put(entry.key(), ((Long[]) rows.getArray("sums").getArray())[0]);
+            }
         }
-        return new Page(head, entries, false);
+        return new TimedPage(new Page(head, entries, false), remaining);
     }
 
     private static FenceListing toFences(ResultSet rows, int limit) throws SQLException {
@@ -193,6 +210,9 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
         arguments.byteArrays(
                 entries.values().stream().map(entry -> entry.payload().bytes()).toArray(byte[][]::new));
         arguments.bigints(numbers(entries.values().stream().map(Entry::version)));
+        arguments.leases(entries.values().stream()
+                .map(entry -> Objects.<LeaseRule>requireNonNullElse(part.leaseOf(entry), LeaseRule.none()))
+                .toList());
         arguments.byteArrays(StoredText.encode(part.removedKeys()));
         List<String> names = List.copyOf(part.fences().keySet());
         arguments.byteArrays(StoredText.encode(names));

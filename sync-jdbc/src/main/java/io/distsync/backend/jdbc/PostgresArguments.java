@@ -104,7 +104,7 @@ final class PostgresArguments {
         request(commit);
         checks(commit.checks());
         mutations(commit, steps);
-        leases(commit.mutations());
+        leases(commit.mutations().stream().map(Mutation::lease).toList());
         return commit.selection() == Selection.none()
                 ? byteArrays(null).bytes(null).bytes(null).integer(0)
                 : selection(commit.selection());
@@ -193,12 +193,12 @@ final class PostgresArguments {
         bytes(StoredText.encodeHeaders(commit.headers())).integer(Math.toIntExact(commit.payloadBytes()));
     }
 
-    private void leases(List<Mutation> mutations) throws SQLException {
+    void leases(List<LeaseRule> leases) throws SQLException {
         StringBuilder rules = new StringBuilder();
-        byte[][] ids = new byte[mutations.size()][];
-        long[] timesToLive = new long[mutations.size()];
+        byte[][] ids = new byte[leases.size()][];
+        long[] timesToLive = new long[leases.size()];
         for (int i = 0; i < ids.length; i++) {
-            LeaseRule rule = mutations.get(i).lease();
+            LeaseRule rule = leases.get(i);
             if (rule instanceof LeaseRule.Set lease) {
                 rules.append(lease.isFixed() ? 'f' : 'r');
                 ids[i] = StoredText.encode(lease.id());

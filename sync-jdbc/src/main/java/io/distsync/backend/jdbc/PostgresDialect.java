@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,8 +101,8 @@ final class PostgresDialect implements Dialect {
     }
 
     String callOf(String function, int arguments) {
-        return "SELECT * FROM " + PostgresSchema.quote(schema) + "." + function + "(?" + ", ?".repeat(arguments - 1)
-                + ")";
+        return "SELECT * FROM " + PostgresSchema.quote(schema) + "." + function + "("
+                + String.join(", ", Collections.nCopies(arguments, "?")) + ")";
     }
 
     @Override

@@ -129,7 +129,13 @@ public final class JdbcFixture implements BackendFixture {
         await().atMost(BOUND)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')"));
+                .until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')") || hasPostponedExpiry());
+    }
+
+    /** No sweep expires the entries of a topic that is being loaded. */
+    private boolean hasPostponedExpiry() {
+        return holds("EXISTS (SELECT FROM sync_topic JOIN sync_entry USING (topic)"
+                + " WHERE loaded_parts IS NOT NULL AND deadline <= sync_now())");
     }
 
     @Override

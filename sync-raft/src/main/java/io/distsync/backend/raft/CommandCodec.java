@@ -94,10 +94,19 @@ final class CommandCodec {
         writeOptions(out, part.options());
         out.version(part.position());
         out.list(part.log(), change -> StateSnapshot.writeChange(out, change));
-        out.list(
-                part.entries(),
-                entry -> out.text(entry.key()).bytes(entry.payload().bytes()).version(entry.version()));
-        out.list(part.removedKeys(), out::text).map(part.fences(), out::version);
+        out.list(part.entries(), entry -> writeEntry(out, entry));
+        out.list(part.removedKeys(), out::text).map(part.fences(), out::version).map(part.leaseMillis(), out::number);
+    }
+
+    private static void writeEntry(Encoder out, Entry entry) {
+        String leaseId = entry.leaseId();
+        out.text(entry.key())
+                .bytes(entry.payload().bytes())
+                .version(entry.version())
+                .flag(leaseId != null);
+        if (leaseId != null) {
+            out.text(leaseId);
+        }
     }
 
     private static TopicPart readPart(Decoder in) {
@@ -108,9 +117,11 @@ final class CommandCodec {
                 readOptions(in),
                 in.version(),
                 in.list(() -> StateSnapshot.readChange(in)),
-                in.list(() -> new Entry(in.text(), Payload.ofBytes(in.bytes()), in.version(), null)),
+                in.list(() ->
+                        new Entry(in.text(), Payload.ofBytes(in.bytes()), in.version(), in.flag() ? in.text() : null)),
                 in.list(in::text),
-                in.map(in::version));
+                in.map(in::version),
+                in.map(in::number));
     }
 
     private static void writeCheck(Encoder out, Check check) {

@@ -6,6 +6,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
+import io.distsync.backend.TimedPage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ final class Detached {
                         page.head(),
                         page.entries().stream().map(Detached::entry).toList(),
                         page.more());
+    }
+
+    static TimedPage timedPage(TimedPage timed) {
+        return new TimedPage(page(timed.page()), timed.remainingMillis());
     }
 
     static History history(History history) {

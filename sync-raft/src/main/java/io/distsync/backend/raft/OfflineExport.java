@@ -8,6 +8,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
+import io.distsync.time.TimeSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -41,18 +42,20 @@ final class OfflineExport {
         BackupSummary summary;
         try (EventLoop loop = EventLoop.start("distsync-raft-export");
                 SyncBackend backend = new StoreClient(new FrozenStore(state.topics(), loop))) {
-            summary = SyncBackups.of(backend).backUp(file);
+            summary = SyncBackups.of(backend)
+                    .withTime(new StoppedClock(state.lastWritten()), loop.scheduler())
+                    .backUp(file);
         }
         RaftLogEvent.EXPORTED
                 .on(log)
                 .log(
-                        "Exported {} to {}. Its log ends in term {} at entry {}, and its last write is {}. The file includes {}"
+                        "Exported {} to {}. Its log ends in term {} at entry {}, and its last write is from {}. The file includes {}"
                                 + " entries that were not known to be committed, and lacks commits that only other members had",
                         directory,
                         file,
                         state.end().getTerm(),
                         state.end().getIndex(),
-                        state.lastWritten() == null ? "in its snapshot" : "from " + state.lastWritten(),
+                        state.lastWritten(),
                         state.unconfirmed());
         return summary;
     }
@@ -78,6 +81,20 @@ final class OfflineExport {
 
     private static IOException failure(Path directory, @Nullable String reason, @Nullable Exception cause) {
         return new IOException("cannot export the Raft directory " + directory.toAbsolutePath() + ": " + reason, cause);
+    }
+
+    /** Gives the backup the time of its data, from which the remaining times of the leases count. */
+    private record StoppedClock(Instant lastWritten) implements TimeSource {
+
+        @Override
+        public long nanos() {
+            return TimeSource.system().nanos();
+        }
+
+        @Override
+        public long epochMillis() {
+            return Math.min(lastWritten.toEpochMilli(), TimeSource.system().epochMillis());
+        }
     }
 
     /** A state that never changes. Its time stands still, so it keeps the leases that a restore must wait for. */

@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import io.distsync.backend.Page;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.IOUtils;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,16 +28,16 @@ final class OfflineReader {
     private final Deque<LogEntryProto> unconfirmed = new ArrayDeque<>();
 
     private TermIndex end;
-    private @Nullable Instant lastWritten;
+    private Instant lastWritten;
 
     /**
      * The state after all entries of a log.
      *
      * @param end the last entry
-     * @param lastWritten the leader's wall clock in the last proposal, or {@code null} if the snapshot contains that proposal
+     * @param lastWritten the leader's wall clock in the last proposal, or the time of the snapshot if it contains that proposal
      * @param unconfirmed the number of proposals that the member does not know to be committed
      */
-    record WholeLog(Topics topics, TermIndex end, @Nullable Instant lastWritten, long unconfirmed) {}
+    record WholeLog(Topics topics, TermIndex end, Instant lastWritten, long unconfirmed) {}
 
     private OfflineReader(Path storage) throws IOException {
         MemberDirectory.checkLogExists(storage);
@@ -46,6 +46,7 @@ final class OfflineReader {
         this.topics = new Topics(file.isPresent() ? SnapshotFiles.read(file.get()) : StateSnapshot.EMPTY);
         this.snapshot = file.map(SnapshotFiles::positionOf).orElse(TermIndex.valueOf(0, -1));
         this.end = snapshot;
+        this.lastWritten = Files.getLastModifiedTime(file.orElse(storage)).toInstant();
     }
 
     /** Returns the committed entries of a topic. The page has {@code more} if the replay ended at a damaged log entry. */

@@ -7,6 +7,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -68,13 +69,18 @@ final class RaftStoreAdmin implements StoreAdmin {
 
     @Override
     public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+        return peekTimed(topic, selection, maxBytes).thenApply(TimedPage::page);
+    }
+
+    @Override
+    public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
         return isolate(store.current()
                 .thenCompose(current -> logTimeIfOverdue(topic, current)
-                        .thenApply(logged -> Detached.page(current.topics()
+                        .thenApply(logged -> Detached.timedPage(current.topics()
                                 .inspect(
                                         topic,
-                                        Page.NOTHING,
-                                        found -> found.inspect(selection, maxBytes, current.logMillis()))))));
+                                        TimedPage.NOTHING,
+                                        found -> found.inspectTimed(selection, maxBytes, current.logMillis()))))));
     }
 
     /** A new leader continues from the last logged time, so it could otherwise revive an entry that a page has omitted. */

@@ -93,7 +93,7 @@ public final class RaftSyncBackend implements SyncBackend {
      * <p>The file has the state after the member's whole log. It therefore contains every commit that this member has stored,
      * and may contain commits that the cluster never confirmed. It lacks the commits that only other members have stored.
      *
-     * @param file the file to create or replace, outside of the directory
+     * @param file the file to create, outside of the directory. It must not exist. The backup has the time of the member's last write
      * @throws IOException if a member runs in the directory, if the directory has no data or is damaged, or if the file cannot
      *     be written
      */

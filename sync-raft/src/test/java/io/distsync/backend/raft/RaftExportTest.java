@@ -14,6 +14,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backup.BackupSummary;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -21,9 +22,12 @@ import io.distsync.version.Version;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +116,24 @@ class RaftExportTest {
         }
     }
 
+    @Test
+    @DisplayName("A19: an export has the time of the member's last write, and never replaces a file")
+    void exportHasTheTimeOfTheLastWrite() throws IOException {
+        try (TestCluster cluster = new TestCluster("a").startAll()) {
+            Instant beforeTheWrite = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+            put(cluster.member("a"), "key", "1");
+            crashAfterLastProposal(cluster);
+            Instant stopped = Instant.now();
+
+            BackupSummary summary = RaftSyncBackend.exportOffline(cluster.directory("a"), file());
+
+            assertThat(summary.started()).isBetween(beforeTheWrite, stopped).isEqualTo(summary.finished());
+            assertThatThrownBy(() -> RaftSyncBackend.exportOffline(cluster.directory("a"), file()))
+                    .isInstanceOf(FileAlreadyExistsException.class);
+            assertThat(SyncBackups.verify(file())).isEqualTo(summary);
+        }
+    }
+
     /** Leaves the files of a member that has died before it could record a commit. */
     private static void crashAfterLastProposal(TestCluster cluster) throws IOException {
         long index = cluster.group("a").topics().index();
@@ -162,6 +184,7 @@ class RaftExportTest {
 
             assertThat(SyncBackups.of(member).backUp(file()).highestEpoch()).isGreaterThanOrEqualTo(token.epoch());
             old.stop("a");
+            Files.delete(file());
             RaftSyncBackend.exportOffline(old.directory("a"), file());
             old.start("a"); // opens a further epoch
             long afterTheBackup = old.group("a").topics().lineage().epoch();

@@ -147,7 +147,7 @@ class TopicsTest {
                         "54010178",
                         "44",
                         "4d09",
-                        "500566697273740001e8070001ffffffffffffffff7f050307000001016200");
+                        "500566697273740001e8070001ffffffffffffffff7f05030700000101620000");
         assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("020207000102e907");
     }
 

@@ -18,7 +18,7 @@ import org.springframework.util.StringUtils;
  *     not below the wall clock in milliseconds. From 0 to 2^52.
  * @param leaseWait Minimum duration of the restore, so that all holders in the old cluster have lost their leases. By default, the
  *     longest lease in the backup. From 0s to 365d.
- * @param timeout Maximum time for which the restore waits for an unreachable store, or for a majority of the Raft members. It does
+ * @param timeout Maximum time for which the restore waits for an unreachable store, or for the other Raft members. It does
  *     not limit the whole restore. From 1s to 1d.
  * @param verify Path of a backup to verify. The application prints the result and exits, without starting or using a store.
  */

@@ -5,16 +5,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.backup.SyncBackupAutoConfiguration;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
-import io.distsync.job.JobRun;
 import io.distsync.job.SyncJobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -34,28 +38,42 @@ class BackupExamplesTest {
         }
 
         @SyncJob(name = "backup", cron = "0 0 2 * * *", zone = "UTC")
-        void backUp(JobRun run) throws IOException {
-            backups.backUp(folder.resolve("shop-" + run.due().getEpochSecond() + ".backup"));
+        void backUp() throws IOException {
+            backups.backUp(folder.resolve("shop-" + Instant.now().toEpochMilli() + ".backup"));
         }
     }
 
     @Test
-    void jobWritesAValidFile(@TempDir Path folder) {
-        new ApplicationContextRunner()
+    void jobThatRepeatsAfterARestoreKeepsTheRestoredFile(@TempDir Path folder) throws IOException {
+        ApplicationContextRunner node = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         SyncAutoConfiguration.class,
                         SyncJobsAutoConfiguration.class,
                         SyncBackupAutoConfiguration.class))
                 .withPropertyValues("sync.mode=local", "spring.application.name=shop")
                 .withBean(Path.class, () -> folder)
-                .withBean(NightlyBackup.class)
-                .run(context -> {
-                    context.getBean(SyncService.class).send(Topic.of("greeting", String.class), "hello");
-                    SyncJobs jobs = context.getBean(SyncJobs.class);
-                    await().until(() -> !jobs.fetchStatus().isEmpty());
-                    Path file = folder.resolve("shop-" + jobs.trigger("backup").getEpochSecond() + ".backup");
-                    await().until(() -> Files.exists(file));
-                    assertThat(SyncBackups.verify(file).entries()).isPositive();
-                });
+                .withBean(NightlyBackup.class);
+        node.run(context -> {
+            context.getBean(SyncService.class).send(Topic.of("greeting", String.class), "hello");
+            SyncJobs jobs = context.getBean(SyncJobs.class);
+            await().until(() -> !jobs.fetchStatus().isEmpty());
+            var unused = jobs.trigger("backup");
+            await().until(() -> !jobs.history("backup").isEmpty());
+        });
+        Path file = backupsIn(folder).get(0);
+        BackupSummary first = SyncBackups.verify(file);
+        assertThat(first.entries()).isPositive();
+
+        node.withPropertyValues("sync.restore.file=" + file, "sync.restore.lease-wait=0s")
+                .run(context -> await().atMost(Duration.ofMinutes(1))
+                        .until(() -> backupsIn(folder).size() == 2));
+
+        assertThat(SyncBackups.verify(file)).isEqualTo(first);
+    }
+
+    private static List<Path> backupsIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().endsWith(".backup")).toList();
+        }
     }
 }

@@ -123,7 +123,7 @@ CREATE INDEX sync_eviction_due ON sync_eviction (due_at);
 --   failed     the check with this index (from 0), with its entry or the recorded token
 --   page       the head after the selection; index is 1 if the node should report that it uses the topic
 --   more       sync_peek has ended the page before the selection
---   entry      a selected entry
+--   entry      a selected entry; sync_peek adds the remaining time of its lease as the only element of sums
 --   overdue    a selected entry that must expire first
 CREATE TYPE sync_reply AS (
     tag text, index integer, epoch bigint, revision bigint, link bigint,
@@ -362,6 +362,9 @@ DECLARE
     v_link  bigint;
     expired record;
 BEGIN
+    IF head.loaded_parts IS NOT NULL THEN -- an expiry would move the head between two parts
+        RAISE SQLSTATE 'DS006' USING MESSAGE = 'the topic is being restored';
+    END IF;
     FOREACH v_key IN ARRAY p_keys LOOP
         -- A concurrent renewal locks the row, and PostgreSQL then evaluates the condition again.
         DELETE FROM sync_entry
@@ -932,6 +935,11 @@ BEGIN
                 WHERE deadline <= v_now AND topic <> ALL (v_busy) ORDER BY deadline LIMIT p_limit) overdue
             GROUP BY topic
         LOOP
+            IF EXISTS (SELECT FROM sync_topic WHERE topic = due.topic AND loaded_parts IS NOT NULL) THEN
+                v_busy := v_busy || due.topic; -- its entries expire after the last part
+                v_done := coalesce(v_done, false);
+                CONTINUE;
+            END IF;
             FOREACH v_key IN ARRAY coalesce(due.in_grace, '{}') LOOP -- later sweeps must not find these leases again
                 PERFORM FROM sync_entry WHERE topic = due.topic AND key = v_key AND renewable FOR NO KEY UPDATE SKIP LOCKED;
                 CONTINUE WHEN NOT FOUND;
@@ -1057,6 +1065,7 @@ DECLARE
     v_bytes    bigint := 0;
     candidates refcursor; -- unlike sync_select, a cursor does not fetch the payloads behind the end of the page
     entry      sync_entry;
+    reply      sync_reply;
 BEGIN
     RETURN QUERY SELECT (sync_head_reply('page', 0, epoch, revision, link)).* FROM sync_topic WHERE topic = p_topic;
     IF NOT FOUND THEN
@@ -1079,7 +1088,11 @@ BEGIN
             EXIT;
         END IF;
         v_bytes := v_bytes + length(entry.payload);
-        RETURN NEXT sync_entry_reply(entry, v_now);
+        reply := sync_entry_reply(entry, v_now);
+        IF entry.deadline IS NOT NULL THEN -- a lease in its grace period may have its whole time to live
+            reply.sums := ARRAY[CASE WHEN entry.deadline > v_now THEN entry.deadline - v_now ELSE entry.ttl END];
+        END IF;
+        RETURN NEXT reply;
     END LOOP;
     CLOSE candidates;
 END $$;
@@ -1103,7 +1116,9 @@ CREATE FUNCTION sync_load(
     -- For each commit: the numbers of its first and last change (from 1), and the columns of sync_log.
     p_firsts bigint[], p_lasts bigint[], p_epochs bigint[], p_senders bigint[], p_sequences bigint[],
     p_payload_bytes bigint[], p_headers bytea[],
-    p_entry_keys bytea[], p_entry_payloads bytea[], p_entry_versions bigint[], p_removed_keys bytea[],
+    p_entry_keys bytea[], p_entry_payloads bytea[], p_entry_versions bigint[],
+    -- For each entry: f(ixed), r(enewable) or n(o lease), the lease id, and the time to live or 0.
+    p_rules text, p_leases bytea[], p_ttls bigint[], p_removed_keys bytea[],
     p_fence_names bytea[], p_fence_tokens bigint[], p_timeout integer)
 RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
@@ -1113,6 +1128,7 @@ DECLARE
     v_logged boolean := head.revision > head.base_revision;
     v_added  bigint;
     v_key    bytea;
+    v_ttl    bigint;
 BEGIN
     IF p_index < head.loaded_parts OR head.loaded_parts IS NULL
             AND (head.revision > 0 OR EXISTS (SELECT FROM sync_fence WHERE topic = p_topic)) THEN
@@ -1132,17 +1148,26 @@ BEGIN
         FROM unnest(p_firsts, p_lasts, p_epochs, p_senders, p_sequences, p_payload_bytes, p_headers)
             WITH ORDINALITY AS c (first, last, epoch, sender, sequence, payload_bytes, headers, number);
 
+    IF head.leases > 0 THEN
+        head.leases := head.leases - (SELECT count(e.ttl) FROM unnest(p_entry_keys) AS wanted,
+            LATERAL (SELECT ttl FROM sync_entry WHERE topic = p_topic AND key = wanted OFFSET 0) e);
+    END IF;
+    SELECT head.leases + count(*), greatest(head.longest_ttl, max(ttl)) INTO head.leases, head.longest_ttl
+        FROM unnest(p_ttls) AS ttl WHERE ttl > 0;
     WITH stored AS (
-        INSERT INTO sync_entry (topic, key, epoch, revision, link, payload)
-            SELECT p_topic, key, p_entry_versions[3 * i - 2], p_entry_versions[3 * i - 1], p_entry_versions[3 * i], payload
-            FROM unnest(p_entry_keys, p_entry_payloads) WITH ORDINALITY AS e (key, payload, i)
+        INSERT INTO sync_entry (topic, key, epoch, revision, link, payload, deadline, ttl, renewable, lease)
+            SELECT p_topic, key, p_entry_versions[3 * i - 2], p_entry_versions[3 * i - 1], p_entry_versions[3 * i], payload,
+                v_now + nullif(ttl, 0), nullif(ttl, 0), nullif(substr(p_rules, i::integer, 1), 'n') = 'r', lease
+            FROM unnest(p_entry_keys, p_entry_payloads, p_leases, p_ttls) WITH ORDINALITY AS e (key, payload, lease, ttl, i)
         ON CONFLICT (topic, key) DO UPDATE
-            SET epoch = excluded.epoch, revision = excluded.revision, link = excluded.link, payload = excluded.payload
+            SET epoch = excluded.epoch, revision = excluded.revision, link = excluded.link, payload = excluded.payload,
+                deadline = excluded.deadline, ttl = excluded.ttl, renewable = excluded.renewable, lease = excluded.lease
         RETURNING xmax = 0 AS added) -- an update leaves its row lock in xmax
     SELECT count(*) INTO v_added FROM stored WHERE added;
     FOREACH v_key IN ARRAY p_removed_keys LOOP
-        DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key;
+        DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key RETURNING ttl INTO v_ttl;
         v_added := v_added - FOUND::integer;
+        head.leases := head.leases - num_nonnulls(v_ttl);
     END LOOP;
 
     INSERT INTO sync_fence
@@ -1160,6 +1185,7 @@ BEGIN
             base_epoch = head.base_epoch, base_revision = head.base_revision, base_link = head.base_link,
             retained_changes = p_retained_changes, retained_millis = p_retained_millis, idle_millis = p_idle_millis,
             log_payloads = p_log_payloads, used_at = v_now, review_at = CASE WHEN p_last THEN v_now + p_idle_millis END,
+            leases = head.leases, longest_ttl = head.longest_ttl,
             entries = entries + v_added, loaded_parts = CASE WHEN NOT p_last THEN p_index + 1 END
         WHERE topic = p_topic;
     RETURN true;
@@ -1170,6 +1196,13 @@ CREATE FUNCTION sync_raise_epoch(p_minimum bigint, p_timeout integer) RETURNS vo
 BEGIN
     PERFORM sync_begin(false, p_timeout), sync_require_complete();
     UPDATE sync_topic SET next_epoch = greatest(next_epoch, p_minimum) WHERE topic = '';
+END $$;
+
+CREATE FUNCTION sync_epoch_floor() RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_usable boolean := sync_require_primary() AND sync_require_complete();
+BEGIN
+    RETURN greatest((SELECT dropped_epoch FROM sync_store WHERE singleton), (SELECT next_epoch FROM sync_topic WHERE topic = ''));
 END $$;
 
 -- Evictions ----------------------------------------------------------------------------------------------------------
@@ -1219,14 +1252,15 @@ BEGIN
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
         'sync_commit_update', 'sync_heartbeat', 'sync_sweep', 'sync_initialize',
         'sync_list_topics', 'sync_describe', 'sync_position_before', 'sync_peek', 'sync_list_fences', 'sync_load', 'sync_raise_epoch',
-        'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
+        'sync_epoch_floor', 'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
     END LOOP;
     -- A reader that waits for a table gives up before PostgreSQL looks for a deadlock, which could end a restore.
     FOREACH v_name IN ARRAY ARRAY[
-        'sync_read', 'sync_history', 'sync_heartbeat', 'sync_list_topics', 'sync_describe', 'sync_position_before', 'sync_peek', 'sync_list_fences']
+        'sync_read', 'sync_history', 'sync_heartbeat', 'sync_list_topics', 'sync_describe', 'sync_position_before', 'sync_peek', 'sync_list_fences',
+        'sync_epoch_floor']
     LOOP
         EXECUTE format('ALTER FUNCTION %I.%I SET lock_timeout = 500', current_schema(), v_name);
     END LOOP;

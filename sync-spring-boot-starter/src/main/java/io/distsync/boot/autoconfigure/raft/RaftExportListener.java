@@ -58,7 +58,7 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
             SyncConfigurationException failure = new SyncConfigurationException(
                     "The export to " + file + " failed: " + e.getMessage(),
                     "Set sync.raft.directory to the directory of a stopped member, and " + PROPERTY
-                            + " to a writable file outside of it. To start the application, remove " + PROPERTY + ".");
+                            + " to a new file outside of it. To start the application, remove " + PROPERTY + ".");
             failure.initCause(e);
             throw failure;
         }

@@ -35,8 +35,8 @@ final class RestoreFailures {
         } else if (failure instanceof OutcomeUnknownException) {
             return "Remove the cause. " + CONTINUE;
         }
-        return "Check the store and its connection properties, or raise sync.restore.timeout. In Raft mode, start a majority"
-                + " of the members at the same time. This node has written nothing.";
+        return "Check the store and its connection properties, or raise sync.restore.timeout. In Raft mode, start all"
+                + " members at the same time. This node has written nothing.";
     }
 
     static SyncConfigurationException stopped(Path file, Exception failure) {
