@@ -2,6 +2,7 @@ package io.distsync.admin;
 
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.text.TopicName;
 import java.time.Instant;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,16 +62,23 @@ record AuditRecord(
     }
 
     boolean mentions(String text) {
-        return Stream.of(actor, kind, resource, action, target, reason).anyMatch(field -> field.contains(text));
+        return Stream.of(actor, kind, resource, resourceName(), action, target, reason)
+                .anyMatch(field -> field.contains(text));
+    }
+
+    /** The id of a lock or a topic may be an escaped name. */
+    private String resourceName() {
+        return TopicName.given(resource);
     }
 
     Resource toResource(String id, boolean showValues) {
-        return Resource.builder(id, action + " " + resource)
+        return Resource.builder(id, action + " " + resourceName())
                 .detail("at", Instant.ofEpochMilli(atMillis).toString())
                 .detail("actor", actor)
                 .detail("node", node)
                 .detail("kind", kind)
-                .detail("resource", resource)
+                .detail("resource", resourceName())
+                .detail("resourceId", resource.equals(resourceName()) ? null : resource)
                 .detail("action", action)
                 .detail("target", target)
                 .detail("expected", expected)
@@ -83,6 +91,6 @@ record AuditRecord(
     /** Returns one line for the log. */
     String describe() {
         return Text.printable("%s on %s '%s', target '%s', expecting '%s', by '%s' because '%s': %s"
-                .formatted(action, kind, resource, target, expected, actor, reason, outcome));
+                .formatted(action, kind, resourceName(), target, expected, actor, reason, outcome));
     }
 }

@@ -149,6 +149,24 @@ abstract class LockInventoryCases extends CoordinationTestBase {
     }
 
     @Test
+    @DisplayName("O12: a filter misses no lock whose name is truncated, and finds a Spring Integration key")
+    void longNames() {
+        Node a = new Node(nodes);
+        String order = name + " f\u00fcr M\u00fcller".repeat(20) + ", Nr. 4711";
+        String key = "integration:" + name + " a b";
+        var grants = List.of(granted(request(a, order, EXCLUSIVE)), granted(request(a, key, EXCLUSIVE)));
+        Resource truncated = kind.find(order, ResourceQuery.defaults()).orElseThrow();
+
+        for (String filter : List.of(order, "4711", truncated.name())) {
+            assertThat(list(filter)).extracting(Resource::id).contains(truncated.id());
+        }
+        assertThat(list(key))
+                .extracting(Resource::id)
+                .contains(kind.find(key, ResourceQuery.defaults()).orElseThrow().id());
+        grants.forEach(grant -> grant.close());
+    }
+
+    @Test
     @DisplayName("O13: an undecodable entry is a problem of its lock, and can be released")
     void undecodableEntry() {
         granted(request(operator, name + ":sound", EXCLUSIVE));

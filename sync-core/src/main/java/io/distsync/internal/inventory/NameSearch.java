@@ -17,14 +17,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a page of resources by the names that users gave them. A topic name contains such a name either unchanged or escaped,
- * so the search makes one pass over the store for each form of the filter.
+ * Finds a page of resources by the names that users gave them. A topic name contains such a name either unchanged, or escaped
+ * and with a digest. A search with a filter makes one pass over the store for each form.
+ *
+ * <p>The store does not have the end of a truncated name. Such a name matches every filter, because a missing resource would
+ * suggest that its lock is free.
  */
 public final class NameSearch {
 
@@ -41,7 +44,7 @@ public final class NameSearch {
      */
     public record Source(String prefix, Function<List<String>, List<Resource>> describe) {}
 
-    private record Pass(Source source, TopicFilter filter) {}
+    private record Pass(Source source, String contains, Predicate<String> wanted) {}
 
     private final StoreAccess store;
     private final ResourceQuery query;
@@ -54,11 +57,23 @@ public final class NameSearch {
         this.store = store;
         this.query = query;
         for (Source source : sources) {
-            Stream.of(query.filter(), TopicName.escape(query.filter()))
-                    .distinct()
-                    .filter(text -> text.isEmpty() || Limits.isTopic(source.prefix() + text))
-                    .forEach(text -> passes.add(new Pass(source, new TopicFilter(source.prefix(), text))));
+            String filter = query.filter();
+            if (filter.isEmpty()) {
+                passes.add(new Pass(source, "", id -> true));
+                continue;
+            }
+            if (Limits.isTopic(source.prefix() + filter)) {
+                passes.add(new Pass(source, filter, id -> !id.contains(TopicName.DIGEST_MARK)));
+            }
+            passes.add(new Pass(source, TopicName.DIGEST_MARK, id -> mayMatch(source.prefix(), id, filter)));
         }
+    }
+
+    /** The topic of a Spring Integration key may have only its digest, which the whole key matches. */
+    private static boolean mayMatch(String prefix, String id, String filter) {
+        return TopicName.given(id).contains(filter)
+                || TopicName.isTruncated(id)
+                || TopicName.of(prefix, filter).equals(prefix + id);
     }
 
     /**
@@ -99,11 +114,11 @@ public final class NameSearch {
     }
 
     private void advance(Pass current) {
-        TopicListing listing =
-                store.await(store.admin().listTopics(current.filter(), position, query.limit() - found.size()));
+        TopicFilter filter = new TopicFilter(current.source().prefix(), current.contains());
+        TopicListing listing = store.await(store.admin().listTopics(filter, position, query.limit() - found.size()));
         List<String> ids = listing.topics().stream()
                 .map(topic -> topic.substring(current.source().prefix().length()))
-                .filter(id -> !id.isEmpty() && TopicName.given(id).contains(query.filter()))
+                .filter(id -> !id.isEmpty() && current.wanted().test(id))
                 .toList();
         current.source().describe().apply(ids).forEach(resource -> found.put(resource.id(), resource));
         position = listing.next();

@@ -24,6 +24,9 @@ public final class TopicName {
      * another name.
      */
 
+    /** The text that every topic name with a digest contains. */
+    public static final String DIGEST_MARK = "sha256:";
+
     private static final String MARK = "::sha256::";
     private static final int DIGEST_LENGTH = 64;
     private static final HexFormat HEX = HexFormat.of();
@@ -33,8 +36,6 @@ public final class TopicName {
      * releases share them. In that format, a key collides with the key {@code sha256:<its digest>}.
      */
     private static final String INTEGRATION = "integration:";
-
-    private static final String INTEGRATION_MARK = "sha256:";
 
     private TopicName() {}
 
@@ -50,7 +51,7 @@ public final class TopicName {
             return plain;
         }
         if (name.startsWith(INTEGRATION)) {
-            return prefix + INTEGRATION + INTEGRATION_MARK + digest(name.substring(INTEGRATION.length()));
+            return prefix + INTEGRATION + DIGEST_MARK + digest(name.substring(INTEGRATION.length()));
         }
         return withDigest(prefix, name);
     }
@@ -84,13 +85,17 @@ public final class TopicName {
         int begin = topic.lastIndexOf(':', end - 1) + 1; // The readable part contains no colon.
         String name = original(topic.substring(begin, end));
         String digest = topic.substring(topic.length() - DIGEST_LENGTH);
-        String rest = digest(name).equals(digest) ? "" : "..." + digest.substring(0, 8);
+        String rest = isTruncated(topic) ? "..." + digest.substring(0, 8) : "";
         return topic.substring(0, begin) + name + rest;
     }
 
-    /** Returns the form that a part of a name has in a topic name with a digest. */
-    public static String escape(String text) {
-        return readable(text, Integer.MAX_VALUE);
+    /** Returns whether the name behind a topic is truncated, so that {@link #given} shows only its start. */
+    public static boolean isTruncated(String topic) {
+        if (!hasDigest(topic)) {
+            return false;
+        }
+        int end = topic.length() - DIGEST_LENGTH - MARK.length();
+        return !topic.endsWith(digest(original(topic.substring(topic.lastIndexOf(':', end - 1) + 1, end))));
     }
 
     private static boolean hasDigest(String topic) {
