@@ -9,6 +9,7 @@ import io.distsync.TopicOwner;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.SyncException;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Limits;
@@ -30,10 +31,12 @@ final class AuditTrail implements ResourceKind {
             .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS));
 
     private final SyncService service;
+    private final StoreAccess access;
     private final String node;
 
     AuditTrail(SyncService service, String node) {
         this.service = service;
+        this.access = new StoreAccess(service);
         this.node = node;
     }
 
@@ -61,6 +64,7 @@ final class AuditTrail implements ResourceKind {
     /** Replaces the record with the key, or appends one. Returns its key, or {@code null} if the write failed. */
     private @Nullable String store(@Nullable String key, AuditRecord record) {
         try {
+            access.requireRoom(TOPIC.name());
             if (key == null) {
                 return append(record);
             }

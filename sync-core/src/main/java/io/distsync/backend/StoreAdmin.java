@@ -97,4 +97,12 @@ public interface StoreAdmin {
     default CompletionStage<Long> readEpochFloor() {
         return CompletableFuture.completedFuture(0L);
     }
+
+    /**
+     * Returns whether the store has no memory for a write to this topic. An operator's action then fails at once, where a commit
+     * would be retried until its timeout. The default is false, which suits a store that rejects such a commit permanently.
+     */
+    default CompletionStage<Boolean> isFull(String topic) {
+        return CompletableFuture.completedFuture(false);
+    }
 }

@@ -252,6 +252,7 @@ final class ProjectionInventory implements ResourceKind {
             throw new StaleActionException(action, "the store has no such projection or handler");
         }
         boolean trimmed = isTrimmed(subject);
+        store.requireRoom(subject.topic());
         try (SyncMap<ProjectionRecord> records = service.map(ProjectionRegistry.topic(subject.topic()))) {
             records.update(subject.key(), stored -> {
                 ProjectionRecord seen = subject.withReport(stored);

@@ -247,6 +247,7 @@ final class JobInventory implements ResourceKind {
             case "delete" -> commands -> commands.delete(job, guard);
             default -> throw action.unknown();
         };
+        store.requireRoom(topicOf(action.id()));
         try {
             inNamespace(topicOf(action.id()), command);
         } catch (UnknownJobException e) {

@@ -209,6 +209,7 @@ final class InstanceInventory implements ResourceKind {
                 .filter(each -> offer(each).name().equals(action.name()))
                 .findAny()
                 .orElseThrow(() -> new StaleActionException(action, "the instance is gone or has changed"));
+        topics.store().requireRoom(topics.topicName(action.id()));
         topics.commit(action, commit -> toggle(commit, listed));
     }
 

@@ -114,4 +114,13 @@ final class RedisStoreAdmin implements StoreAdmin {
     public CompletionStage<Long> readEpochFloor() {
         return floors.readHighest();
     }
+
+    @Override
+    public CompletionStage<Boolean> isFull(String topic) {
+        byte[][] arguments = {ScriptArguments.ascii(topic)};
+        return router.runIdempotent(Kind.FULL, topic, arguments, reply -> {
+            Replies.requireKind("M", topic, reply);
+            return reply.get(1).equals(1L);
+        });
+    }
 }

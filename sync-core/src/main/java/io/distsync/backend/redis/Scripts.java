@@ -42,6 +42,7 @@ final class Scripts {
         PEEK,
         SEEK,
         FENCES,
+        FULL,
         LOAD,
         RAISE;
 

@@ -87,6 +87,12 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
         return backend.callIfOpen(admin::readEpochFloor);
     }
 
+    @Override
+    public CompletionStage<Boolean> isFull(String topic) {
+        Limits.checkTopic(topic);
+        return backend.callIfOpen(() -> admin.isFull(topic));
+    }
+
     private static void checkLimit(int limit) {
         if (limit < 1 || limit > Limits.MAX_PAGE) {
             throw new IllegalArgumentException("limit of a page must be 1 to " + Limits.MAX_PAGE + ", but is " + limit);

@@ -141,6 +141,19 @@ public final class StoreAccess {
         return result instanceof CommitResult.Committed;
     }
 
+    /**
+     * Fails at once if the store has no memory for a write to the topic. Other failures are left to that write.
+     *
+     * @throws RejectedException if the store is full
+     */
+    public void requireRoom(String topic) {
+        Optional<StoreAdmin> admin = backend.admin();
+        if (admin.isPresent() && await(admin.get().isFull(topic).exceptionally(failure -> false))) {
+            throw new RejectedException("the store is out of memory, and accepts only deletions for topic '" + topic
+                    + "'; remove unwanted topics or entries, or add memory");
+        }
+    }
+
     /** Waits for a read. */
     public <R> R await(CompletionStage<R> read) {
         return await(read, DeadlineExceededException::new);

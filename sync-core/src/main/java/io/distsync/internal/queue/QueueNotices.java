@@ -13,6 +13,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.SyncException;
+import io.distsync.internal.admin.StoreAccess;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ final class QueueNotices {
     /** Posts a notice and waits for the store. A failure does not reach the caller, whose change is already applied. */
     static void post(SyncService service, String queue) {
         try (SyncMap<String> notices = service.map(TOPIC)) {
+            new StoreAccess(service).requireRoom(TOPIC.name());
             var unused = notices.put(queue, "", LeaseOptions.ttl(LIFETIME));
         } catch (SyncException e) {
             log.debug("Failed to notify the holders of '{}'", queue, e);

@@ -166,7 +166,7 @@ end
 local mutations = tonumber(ARGV[at])
 at = at + 1
 local steps, marks, sums, planned = {}, {}, {}, {}
-local effective, setsLease, hasNamedKeys = 0, false, false
+local effective, setsLease, hasNamedKeys, storesValue = 0, false, false, false
 local headers, loggedHeaders
 if ARGV[10] ~= '' then
   headers, loggedHeaders = {}, {}
@@ -236,7 +236,7 @@ for i = 1, mutations do
     effective = effective + 1
     planned[key] = value or false
     steps[effective] = {entry, value and (S.payloads and 'W' or 'K') or 'D', value, rule or 'n', lease, ttl}
-    hasNamedKeys = hasNamedKeys or key ~= ''
+    hasNamedKeys, storesValue = hasNamedKeys or key ~= '', storesValue or kind ~= 'd'
     if headers then
       loggedHeaders[effective] = headers[i]
     end
@@ -250,6 +250,11 @@ local typeError = hasNamedKeys and checkType(S.names, 'zset', 'ZCARD')
   or (setsLease or S.longestTtl > 0 or S.idle > 0) and checkExpiryTypes()
 if typeError then
   return typeError
+end
+
+-- Deletions and a new idle time are the remedies for a full server.
+if (effective > 0 or S.infoChanged) and not (storesValue or S.missing or next(fences)) then
+  ignoreMemoryLimit()
 end
 
 local reply = {'C', S.head, S.head, concat(marks), {}, sums}

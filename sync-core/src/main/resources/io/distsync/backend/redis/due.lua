@@ -39,6 +39,7 @@ for i = 1, #KEYS do
     end
   end
   if #topics == limit then
+    redis.call('ZREM', KEYS[i], '') -- has no effect, but a full server refuses only the first write of a script
     for j = 1, limit do
       redis.call('ZADD', KEYS[i], string.format('%.0f', now + ARGV[2]), topics[j])
     end

@@ -20,6 +20,7 @@ if typeError then
 end
 local page = ARGV[2] == 'n' and {S.head, 0} or readPage(2)
 if next(S.changed) or (S.idle > 0 and ARGV[2] ~= 'n') then
+  ignoreMemoryLimit() -- a full server drops idle topics too, so the read must count as a use
   save(true)
 end
 return {'P', page}

@@ -18,6 +18,7 @@ if S.missing then
   return {'S', 0}
 end
 
+ignoreMemoryLimit()
 local ended = redis.call('ZRANGEBYSCORE', S.leases, '-inf', S.now, 'LIMIT', 0, MAX_EXPIRIES)
 for i = 1, #ended do
   local entry = entryOf(ended[i])

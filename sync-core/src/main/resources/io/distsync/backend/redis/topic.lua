@@ -120,6 +120,12 @@ local function hasLeftovers()
   return logLength() ~= 0 or redis.call('EXISTS', S.young, S.old, S.leases, S.names) > 0
 end
 
+-- Lets the later writes of this call pass although the server is out of memory. Redis refuses only the first write of a
+-- script, and never HDEL. No field has an empty name. Deletions, expiries and sweeps use this function.
+local function ignoreMemoryLimit()
+  redis.call('HDEL', S.kv, '')
+end
+
 -- entries --------------------------------------------------------------------------------------------------------------
 
 -- Returns the entry of a key, including the unsaved changes of this call. A caller that has read the entry's version
@@ -296,6 +302,7 @@ local function expire(entry)
   if typeError then
     error('WRONGTYPE ' .. concat(typeError, ', ', 2), 0)
   end
+  ignoreMemoryLimit()
   logCommit('0-0', {{entry, 'X'}})
   remove(entry)
 end

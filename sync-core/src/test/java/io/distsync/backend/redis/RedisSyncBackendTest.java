@@ -111,6 +111,29 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     }
 
     @Test
+    void fullServerDeletesEntriesAndExpiresMoreLeasesThanOneSweepTakes() {
+        put("key", "1");
+        for (int i = 0; i < 150; i++) {
+            commitTo("leased" + i, Mutation.put("key", text("1"), LeaseRule.set("holder", Duration.ofHours(1))));
+        }
+        assertThat(answer(backend.admin().orElseThrow().isFull("t"))).isFalse();
+        String endLeases = "for i = 0, 149 do redis.call('ZADD', 'lease:{leased' .. i .. '}', 1, 'key')"
+                + " redis.call('ZADD', 'expiring', 1, 'leased' .. i) end";
+        server.call("CONFIG", "SET", "maxmemory", "1");
+        try {
+            server.call("EVAL", "redis.call('DEL', 'none') " + endLeases, "0");
+
+            assertThat(answer(backend.admin().orElseThrow().isFull("t"))).isTrue();
+            assertThatThrownBy(() -> commit(Mutation.delete("key"), Mutation.put("other", text("2"))))
+                    .hasMessageContaining("OOM");
+            assertThat(commit(Mutation.delete("key")).outcome(0)).isNotNull();
+            await().atMost(BOUND).until(() -> server.call("KEYS", "lease:*").equals(List.of()));
+        } finally {
+            server.call("CONFIG", "SET", "maxmemory", "0");
+        }
+    }
+
+    @Test
     void commitIsNotAppliedWhileMemoryIsFull() {
         put("key", "1");
         server.call("CONFIG", "SET", "maxmemory", "1");
