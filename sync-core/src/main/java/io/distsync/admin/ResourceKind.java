@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,19 @@ public interface ResourceKind {
      * @param query selects among the parts of a large resource, such as the entries of a topic
      */
     Optional<Resource> find(String id, ResourceQuery query);
+
+    /**
+     * Returns the names of the arguments that an action takes. {@link SyncAdmin#perform} refuses all others. The default reads
+     * them from the present offers of the resource. Override it if a resource may not list all of its offers.
+     */
+    default List<String> argumentsOf(Action action) {
+        return find(action.id(), ResourceQuery.defaults()).stream()
+                .flatMap(resource -> resource.actions().stream())
+                .filter(offer -> offer.name().equals(action.name()))
+                .flatMap(offer -> offer.arguments().stream())
+                .distinct()
+                .toList();
+    }
 
     /**
      * Performs an action that a resource has offered. {@link SyncAdmin#perform} calls this method and audits the call.

@@ -82,14 +82,27 @@ public final class SyncAdmin {
      *
      * @param actor the name of the operator
      * @param reason the operator's explanation, which may be empty
-     * @throws IllegalArgumentException if the action is unknown, an argument is invalid, or a text exceeds 2,000 characters
+     * @throws IllegalArgumentException if the action or an argument is unknown or invalid, or a text exceeds 2,000 characters
      * @throws StaleActionException if the target is gone, or differs from the one that the operator saw
      * @throws io.distsync.error.NotAppliedException if the action had no effect for another reason
      * @throws io.distsync.error.OutcomeUnknownException if the action may have had an effect
      */
     public void perform(Action action, String actor, String reason) {
         ResourceKind kind = kind(action.kind());
+        if (!action.arguments().isEmpty()) {
+            checkArguments(action, kind.argumentsOf(action));
+        }
         audit(action, actor, reason, () -> kind.perform(action));
+    }
+
+    /** A kind would ignore an argument such as {@code dryRun}, and apply the action. */
+    private static void checkArguments(Action action, List<String> known) {
+        for (String name : action.arguments().keySet()) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("the action '" + Text.quote(action.name()) + "' does not take '"
+                        + Text.quote(name) + "'; " + (known.isEmpty() ? "it has no arguments" : "it takes " + known));
+            }
+        }
     }
 
     /**

@@ -11,14 +11,11 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
-import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Function;
 
 /** Offers and performs the actions on a topic. Each is an ordinary commit, so the listeners of all nodes receive it. */
 record TopicEditor(StoreAccess store, Action action) {
@@ -60,6 +57,14 @@ record TopicEditor(StoreAccess store, Action action) {
                         + " A topic with a subscriber or a fence stays listed, with the end of its log.");
     }
 
+    static List<String> argumentsOf(String verb) {
+        return switch (verb) {
+            case "edit" -> List.of(VALUE);
+            case "remove" -> List.of(CONFIRM);
+            default -> List.of();
+        };
+    }
+
     static String nameOf(String key) {
         return key.isEmpty() ? "the state" : "the entry '" + Text.quote(key) + "'";
     }
@@ -68,6 +73,7 @@ record TopicEditor(StoreAccess store, Action action) {
         String text = action.argument(VALUE);
         Entry entry = expectedEntry();
         byte[] bytes = rules.replacement(text, Objects.requireNonNullElse(TopicInventory.bytesOf(entry), new byte[0]));
+        store.requireRoom(action.id());
         replace(entry, Mutation.put(entry.key(), Payload.ofBytes(bytes), LeaseRule.keep()));
     }
 
@@ -99,14 +105,11 @@ record TopicEditor(StoreAccess store, Action action) {
     }
 
     /** Deletes the entries, and then gives the topic an idle time, so that the store drops it as it drops any idle topic. */
-    void remove(Function<TopicDetails, Optional<String>> obstacle) {
+    void remove() {
         if (!action.argument(CONFIRM).equals(action.id())) {
             throw new IllegalArgumentException("the argument 'confirm' must repeat the id '" + action.id() + "'");
         }
         TopicDetails details = details();
-        obstacle.apply(details).ifPresent(reason -> {
-            throw new RejectedException("topic '" + action.id() + "' cannot be removed, because " + reason);
-        });
         if (!details.head().toString().equals(action.expected())) {
             throw new StaleActionException(action, "the topic now has the head " + details.head());
         }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The kind {@code topics}: the size, the entries and the latest changes of every topic in the store.
  *
  * <p>An entry offers {@code edit} and {@code delete}, and a topic offers {@code remove}. The topics of recipes and of the library
- * show no values, and their entries offer no actions. Only the recipe knows which of its values are secret, and which changes
- * keep its topics consistent.
+ * show no values and offer no actions. Only the recipe knows which of its values are secret, and which changes keep its topics
+ * consistent. This node cannot tell whether another node uses such a topic.
  */
 public final class TopicInventory implements ResourceKind {
 
@@ -133,8 +133,6 @@ public final class TopicInventory implements ResourceKind {
                 .detail("changes", LatestChanges.of(store, topic).orElse(null));
         if (!isOwned) {
             inspect(entries, rulesOf(topic), resource);
-        }
-        if (removalObstacle(topic, details).isEmpty()) {
             resource.offer(TopicEditor.removal(details));
         }
         return resource.build();
@@ -205,35 +203,24 @@ public final class TopicInventory implements ResourceKind {
     }
 
     @Override
+    public List<String> argumentsOf(Action action) {
+        return TopicEditor.argumentsOf(action.name());
+    }
+
+    @Override
     public void perform(Action action) {
         String topic = Limits.checkTopic(action.id());
+        ownerOf(topic).ifPresent(owner -> {
+            throw new RejectedException("topic '" + topic + "' cannot be changed or removed, because the prefix '"
+                    + owner + "' belongs to a recipe; use the actions or the methods of that recipe");
+        });
         TopicEditor editor = new TopicEditor(store, action);
         switch (action.name()) {
-            case "edit" -> editor.edit(rulesOf(requireUnowned(topic)));
-            case "delete" -> {
-                requireUnowned(topic);
-                editor.delete();
-            }
-            case "remove" -> editor.remove(details -> removalObstacle(topic, details));
+            case "edit" -> editor.edit(rulesOf(topic));
+            case "delete" -> editor.delete();
+            case "remove" -> editor.remove();
             default -> throw action.unknown();
         }
-    }
-
-    private static String requireUnowned(String topic) {
-        ownerOf(topic).ifPresent(owner -> {
-            throw new RejectedException("the entries of topic '" + topic + "' cannot be changed, because the prefix '"
-                    + owner + "' belongs to a recipe; use the actions of that recipe");
-        });
-        return topic;
-    }
-
-    private Optional<String> removalObstacle(String topic, TopicDetails details) {
-        if (topic.startsWith(LIBRARY)) {
-            return Optional.of("it belongs to the library");
-        }
-        boolean isInUse =
-                details.longestLeaseMillis() > 0 || service.findTopic(topic).isPresent();
-        return isInUse && ownerOf(topic).isPresent() ? Optional.of("its recipe still uses it") : Optional.empty();
     }
 
     private static Optional<String> ownerOf(String topic) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.text.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,36 @@ class SyncAdminTest {
                 .withMessage("reason must have at most 2000 characters, but has 2001");
         assertThat(full).isFalse();
         assertThat(reasons()).isEmpty();
+    }
+
+    @Test
+    void trailShowsAndFindsTheNameOfAnEscapedId() {
+        String id = TopicName.of("lock:", "bob@example.com").substring("lock:".length());
+
+        admin.audit(new Action("locks", id, "release", "", "1", Map.of()), "ada", "", () -> {});
+
+        assertThat(admin.list("audit", ResourceQuery.defaults().withFilter("bob@"))
+                        .resources())
+                .singleElement()
+                .satisfies(record -> {
+                    assertThat(record.name()).isEqualTo("release bob@example.com");
+                    assertThat(record.details())
+                            .containsEntry("resource", "bob@example.com")
+                            .containsEntry("resourceId", id);
+                });
+    }
+
+    @Test
+    void argumentThatTheActionDoesNotTakeIsRefused() {
+        Topic<String> cart = Topic.of("cart", String.class);
+        service.send(cart, "tea");
+        ResourceKind topics = TopicInventory.of(service);
+        Action deletion = new KindUnderTest(topics).offered("cart", "delete").withArgument("value", "1");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SyncAdmin.create(service, List.of(topics)).perform(deletion, "ada", ""))
+                .withMessageContaining("'value'");
+        assertThat(service.fetchLatest(cart)).isPresent();
     }
 
     private List<Object> reasons() {

@@ -292,10 +292,10 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("O35: the topics of recipes and of the library show no values, and refuse edits")
+    @DisplayName("O35: the topics of recipes and of the library show no values, and refuse all actions")
     void ownedTopics() {
         Node node = new Node();
-        for (String prefix : List.of("config:", "events:", "sync.")) {
+        for (String prefix : List.of("events:", "readmodel:", "projection:", "config:", "sync.")) {
             String id = prefix + nodes.unique("owned");
             node.putRaw(id, "key", "\"secret\"".getBytes(UTF_8));
             Resource topic = node.topics.withValues(id);
@@ -303,9 +303,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
 
             assertThat(topic.details()).containsEntry("owner", prefix);
             assertThat(topic.toString()).doesNotContain("secret");
-            assertThat(verbs(topic)).isEqualTo(prefix.equals("sync.") ? List.of() : List.of("remove"));
-            for (String verb :
-                    prefix.equals("sync.") ? List.of("edit", "delete", "remove") : List.of("edit", "delete")) {
+            assertThat(verbs(topic)).isEmpty();
+            for (String verb : List.of("edit", "delete", "remove")) {
                 Action action = new Action("topics", id, verb, "key", version, Map.of("value", "1", "confirm", id));
                 assertThatThrownBy(() -> node.topics.kind().perform(action)).isInstanceOf(RejectedException.class);
             }
