@@ -26,7 +26,7 @@ final class AdminResponses {
         try {
             return operation.get();
         } catch (IllegalArgumentException e) {
-            return failure(HttpURLConnection.HTTP_BAD_REQUEST, NOT_APPLIED, e.getMessage());
+            return badRequest(e.getMessage());
         } catch (StaleActionException | RejectedException e) {
             return failure(HttpURLConnection.HTTP_CONFLICT, NOT_APPLIED, e.getMessage());
         } catch (NotAppliedException e) {
@@ -38,6 +38,10 @@ final class AdminResponses {
 
     static WebEndpointResponse<Object> ok(Map<String, Object> body) {
         return new WebEndpointResponse<>(OperationResponseBody.of(body));
+    }
+
+    static WebEndpointResponse<Object> badRequest(@Nullable String problem) {
+        return failure(HttpURLConnection.HTTP_BAD_REQUEST, NOT_APPLIED, problem);
     }
 
     static WebEndpointResponse<Object> notFound(String problem) {

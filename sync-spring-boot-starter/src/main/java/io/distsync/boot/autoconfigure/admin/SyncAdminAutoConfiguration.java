@@ -93,6 +93,11 @@ public final class SyncAdminAutoConfiguration {
             }
 
             @Bean
+            ActionFields syncAdminActionFields() {
+                return new ActionFields();
+            }
+
+            @Bean
             NodeLifecycle syncNodeLifecycle(
                     ActiveService active,
                     Environment environment,

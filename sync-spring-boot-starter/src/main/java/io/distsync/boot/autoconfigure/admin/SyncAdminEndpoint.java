@@ -57,15 +57,25 @@ final class SyncAdminEndpoint {
             @Nullable String id,
             @Nullable String filter,
             @Nullable String cursor,
-            @Nullable Integer limit) {
+            @Nullable String limit) {
         return AdminResponses.respond(() -> {
             ResourceQuery query = new ResourceQuery(
                     Objects.requireNonNullElse(filter, ""),
                     cursor == null || cursor.isEmpty() ? null : cursor,
-                    Objects.requireNonNullElse(limit, ResourceQuery.defaults().limit()),
+                    limit == null || limit.isEmpty() ? ResourceQuery.defaults().limit() : parseLimit(limit),
                     showsValues(security));
             return id == null ? list(kind, query) : find(kind, id, query);
         });
+    }
+
+    /** Actuator's own conversion would fail without a reason. */
+    private static int parseLimit(String text) {
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "limit must be 1 to " + ResourceQuery.MAX_LIMIT + ", but is '" + Text.quote(text) + "'", e);
+        }
     }
 
     private WebEndpointResponse<Object> list(String kind, ResourceQuery query) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.distsync.admin.Action;
 import io.distsync.admin.SyncAdmin;
 import io.distsync.boot.internal.OperatorName;
-import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -31,8 +30,7 @@ final class SyncAdminEndpointActions {
      * Performs an action. The parameters are optional only so that every invalid request gets the same form of response.
      *
      * @param actor the operator's name; the name of an authenticated user replaces it
-     * @param value the argument of an action that takes one
-     * @param confirm the id of the resource, for an action that destroys it
+     * @param arguments all other fields, which {@link ActionFields} collects
      */
     @WriteOperation
     WebEndpointResponse<Object> perform(
@@ -44,16 +42,12 @@ final class SyncAdminEndpointActions {
             @Nullable String expected,
             @Nullable String reason,
             @Nullable String actor,
-            @Nullable String value,
-            @Nullable String confirm) {
+            Map<String, String> arguments) {
         return AdminResponses.respond(() -> {
             if (id == null || action == null || expected == null) {
                 throw new IllegalArgumentException(
                         "the request needs the fields id, action and expected; the resource lists them under 'actions'");
             }
-            Map<String, String> arguments = new HashMap<>();
-            arguments.compute("value", (name, absent) -> value);
-            arguments.compute("confirm", (name, absent) -> confirm);
             admin.perform(
                     new Action(kind, id, action, requireNonNullElse(target, ""), expected, arguments),
                     OperatorName.of(security.getPrincipal(), actor),

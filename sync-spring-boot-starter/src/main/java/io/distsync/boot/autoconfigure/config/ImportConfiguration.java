@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.internal.endpoint.UnknownFieldsAdvisor;
 import io.distsync.config.SyncConfig;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -114,7 +115,7 @@ class ImportConfiguration {
 
         @Bean
         UnknownFieldsAdvisor syncConfigUnknownFieldsAdvisor() {
-            return new UnknownFieldsAdvisor();
+            return new UnknownFieldsAdvisor(SyncConfigEndpoint.ID, SyncConfigEndpoint::badRequest);
         }
     }
 

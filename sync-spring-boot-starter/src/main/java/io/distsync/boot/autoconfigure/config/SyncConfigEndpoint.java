@@ -37,7 +37,7 @@ import org.springframework.util.StringUtils;
 /**
  * Reads and changes the stored configuration. Writing requires {@code management.endpoint.syncconfig.access=unrestricted}.
  *
- * <p>Actuator accepts only flat JSON, so a {@link ChangeRequestBody} has converted the structured fields to text.
+ * <p>Actuator accepts only flat JSON, so {@link ChangeFields} has converted the structured fields to text.
  */
 @WebEndpoint(id = SyncConfigEndpoint.ID, defaultAccess = Access.READ_ONLY)
 final class SyncConfigEndpoint {

@@ -85,6 +85,34 @@ class SyncAdminEndpointTest {
         }
     }
 
+    @Test
+    void everyFieldIsUsedOrRefusedWithAReason() throws Exception {
+        try (var node = start(ACCESS)) {
+            assertThat(post(node, "/doors", opening("dryRun", true), 400)).contains("not-applied", "'dryRun'");
+            assertThat(post(node, "/doors", opening("value", "1"), 400)).contains("not-applied", "'value'");
+            assertThat(post(node, "/doors?dryRun=true", opening("reason", ""), 400))
+                    .contains("'dryRun'");
+            assertThat(post(node, "/doors", opening("reason", List.of()), 400)).contains("not-applied", "'reason'");
+            assertThat(get(node, "/doors?limit=x", 400).toString()).contains("limit must be", "'x'");
+            assertThat(get(node, "/doors?filtre=a", 400).toString()).contains("'filtre'");
+            assertThat(doors.opened).isEmpty();
+
+            post(node, "/doors?_csrf=token", opening("width", "half"), 200);
+
+            assertThat(doors.opened).containsExactly(NAME + "half");
+            assertThat(post(
+                            node,
+                            "/topics",
+                            Map.of("id", "a", "action", "edit", "expected", "1", "value", Map.of("b", 1)),
+                            409))
+                    .contains("does not exist");
+        }
+    }
+
+    private static Map<String, Object> opening(String field, Object value) {
+        return Map.of("id", NAME, "action", "open", "expected", "7", field, value);
+    }
+
     private ConfigurableApplicationContext start(String... properties) {
         return new SpringApplicationBuilder(WholeApplication.class)
                 .bannerMode(Banner.Mode.OFF)
@@ -100,10 +128,14 @@ class SyncAdminEndpointTest {
     }
 
     private String open(ConfigurableApplicationContext node, String expected, int status) throws Exception {
-        String body = JsonMapper.shared()
-                .writeValueAsString(Map.of("id", NAME, "action", "open", "expected", expected, "actor", "ada"));
+        return post(node, "/doors", Map.of("id", NAME, "action", "open", "expected", expected, "actor", "ada"), status);
+    }
+
+    private String post(ConfigurableApplicationContext node, String path, Map<String, Object> fields, int status)
+            throws Exception {
+        String body = JsonMapper.shared().writeValueAsString(fields);
         return send(
-                request(node, "/doors")
+                request(node, path)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(body)),
                 status);
@@ -140,14 +172,14 @@ class SyncAdminEndpointTest {
                     .filter(NAME::equals)
                     .map(name -> Resource.builder(name, name)
                             .detail("code", query.showValues() ? "1234" : null)
-                            .offer(new Resource.Offer("open", "", "7", "Anyone can enter."))
+                            .offer(new Resource.Offer("open", "", "7", List.of("width"), "Anyone can enter."))
                             .build());
         }
 
         @Override
         public void perform(Action action) {
             switch (action.expected()) {
-                case "7" -> opened.add(action.id());
+                case "7" -> opened.add(action.id() + action.arguments().getOrDefault("width", ""));
                 case "down" -> throw new BackendUnavailableException("no connection");
                 case "lost" -> throw new OutcomeUnknownException("no reply");
                 default -> throw new StaleActionException(action, "the door has another state");

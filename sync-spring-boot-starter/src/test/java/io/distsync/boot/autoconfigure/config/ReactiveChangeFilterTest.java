@@ -2,6 +2,9 @@ package io.distsync.boot.autoconfigure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.internal.endpoint.ChangeRequestBody;
+import io.distsync.boot.internal.endpoint.ChangeRequests;
+import io.distsync.boot.internal.endpoint.ReactiveChangeFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -12,7 +15,8 @@ import reactor.core.publisher.Mono;
 
 class ReactiveChangeFilterTest {
 
-    private final ReactiveChangeFilter filter = new ReactiveChangeFilter(path -> path.startsWith("/syncconfig/"));
+    private final ReactiveChangeFilter filter =
+            new ReactiveChangeFilter(new ChangeRequests(path -> path.startsWith("/syncconfig/"), ChangeFields::toText));
 
     @Test
     void structuredFieldsBecomeText() {

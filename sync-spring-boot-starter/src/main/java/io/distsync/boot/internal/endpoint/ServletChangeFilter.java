@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.config;
+package io.distsync.boot.internal.endpoint;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -14,15 +14,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
-import java.util.function.Predicate;
 
 /** Passes write requests through a {@link ChangeRequestBody}. It has the lowest precedence, so it follows security filters. */
-final class ServletChangeFilter implements Filter {
+public final class ServletChangeFilter implements Filter {
 
-    private final Predicate<String> writePaths;
+    private final ChangeRequests requests;
 
-    ServletChangeFilter(Predicate<String> writePaths) {
-        this.writePaths = writePaths;
+    /** Creates the filter for the write requests of one endpoint. */
+    public ServletChangeFilter(ChangeRequests requests) {
+        this.requests = requests;
     }
 
     @Override
@@ -47,11 +47,11 @@ final class ServletChangeFilter implements Filter {
     /** Actuator's paths are relative to the mapping of the servlet, unless that is the default servlet. */
     private boolean isWrite(HttpServletRequest request) {
         return request.getMethod().equals("POST")
-                && writePaths.test(Objects.requireNonNullElse(request.getPathInfo(), request.getServletPath()));
+                && requests.paths().test(Objects.requireNonNullElse(request.getPathInfo(), request.getServletPath()));
     }
 
-    private static ChangeRequestBody read(InputStream input) throws IOException {
-        ChangeRequestBody body = new ChangeRequestBody();
+    private ChangeRequestBody read(InputStream input) throws IOException {
+        ChangeRequestBody body = new ChangeRequestBody(requests.structures());
         byte[] part = new byte[8_192];
         int length = input.read(part);
         while (length >= 0 && body.add(part, length)) {

@@ -1,7 +1,8 @@
-package io.distsync.boot.autoconfigure.config;
+package io.distsync.boot.internal.endpoint;
 
 import io.distsync.internal.message.Text;
 import java.util.List;
+import java.util.function.Function;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -11,16 +12,24 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 
 /**
- * Rejects unknown fields and query parameters in the {@link SyncConfigEndpoint}. Actuator ignores them, so a misspelt
+ * Rejects unknown fields and query parameters in one endpoint. Actuator ignores them, so a misspelt
  * {@code dryRun} would apply the change.
  */
-final class UnknownFieldsAdvisor implements OperationInvokerAdvisor {
+public final class UnknownFieldsAdvisor implements OperationInvokerAdvisor {
+
+    private final EndpointId id;
+    private final Function<String, Object> badRequest;
+
+    /** Creates the advisor for an endpoint, whose function returns the response for a problem. */
+    public UnknownFieldsAdvisor(String id, Function<String, Object> badRequest) {
+        this.id = EndpointId.of(id);
+        this.badRequest = badRequest;
+    }
 
     @Override
     public OperationInvoker apply(
             EndpointId endpoint, OperationType type, OperationParameters parameters, OperationInvoker invoker) {
-        if (!endpoint.equals(EndpointId.of(SyncConfigEndpoint.ID))
-                || parameters.stream().allMatch(OperationParameter::isMandatory)) {
+        if (!endpoint.equals(id) || parameters.stream().allMatch(OperationParameter::isMandatory)) {
             return invoker;
         }
         List<String> known = parameters.stream()
@@ -30,16 +39,15 @@ final class UnknownFieldsAdvisor implements OperationInvokerAdvisor {
         return context -> {
             for (String name : context.getArguments().keySet()) {
                 if (!known.contains(name) && !belongsToTransport(name)) {
-                    return SyncConfigEndpoint.badRequest(
-                            "the field '" + Text.quote(name) + "' is unknown; the fields are " + known);
+                    return badRequest.apply("the field '" + Text.quote(name) + "' is unknown; the fields are " + known);
                 }
             }
             return invoker.invoke(context);
         };
     }
 
-    /** Spring Security and HTTP clients add parameters such as {@code _csrf}. */
-    private static boolean belongsToTransport(String name) {
+    /** Returns whether Spring Security or an HTTP client adds this parameter, such as {@code _csrf}. */
+    public static boolean belongsToTransport(String name) {
         return name.equals("_") || name.equals("_csrf") || name.equals("access_token");
     }
 }

@@ -1,6 +1,5 @@
-package io.distsync.boot.autoconfigure.config;
+package io.distsync.boot.internal.endpoint;
 
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
@@ -18,21 +17,22 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The {@link ServletChangeFilter} for WebFlux. */
-final class ReactiveChangeFilter implements WebFilter {
+public final class ReactiveChangeFilter implements WebFilter {
 
-    private final Predicate<String> writePaths;
+    private final ChangeRequests requests;
 
-    ReactiveChangeFilter(Predicate<String> writePaths) {
-        this.writePaths = writePaths;
+    /** Creates the filter for the write requests of one endpoint. */
+    public ReactiveChangeFilter(ChangeRequests requests) {
+        this.requests = requests;
     }
 
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         ServerHttpRequest request = exchange.getRequest();
-        if (!request.getMethod().equals(HttpMethod.POST) || !writePaths.test(decodedPath(request))) {
+        if (!request.getMethod().equals(HttpMethod.POST) || !requests.paths().test(decodedPath(request))) {
             return chain.filter(exchange);
         }
-        ChangeRequestBody body = new ChangeRequestBody();
+        ChangeRequestBody body = new ChangeRequestBody(requests.structures());
         return request.getBody().all(buffer -> add(buffer, body)).flatMap(complete -> forward(body, exchange, chain));
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.config;
+package io.distsync.boot.internal.endpoint;
 
 import io.distsync.internal.message.Text;
 import java.io.ByteArrayOutputStream;
@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -16,12 +17,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Collects the body of a write request before Actuator reads it. Actuator would read a body of any size, and it accepts
- * only flat JSON. This class limits the size, and converts an object in {@code set} and an array in {@code remove} to text.
+ * only flat JSON. This class limits the size, and converts objects and arrays to text.
  */
-final class ChangeRequestBody {
+public final class ChangeRequestBody {
 
     /** Leaves room for a file of 2 MiB in Base64. */
-    static final int MAX_BYTES = 4 << 20;
+    public static final int MAX_BYTES = 4 << 20;
 
     /** Most clients read the response only after they have sent the whole body, so the rest is read and discarded. */
     private static final long MAX_DISCARDED_BYTES = 256 << 20;
@@ -29,7 +30,24 @@ final class ChangeRequestBody {
     private static final int MAX_FIELDS = 100;
 
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
+    private final Structures structures;
     private long size;
+
+    /** The rule of an endpoint for fields that are objects or arrays. */
+    @FunctionalInterface
+    public interface Structures {
+
+        /**
+         * Returns the text for the object or array at which the parser stands, and moves the parser to its end.
+         *
+         * @throws IllegalArgumentException if the field cannot have this type
+         */
+        String toText(String field, JsonParser parser, String json);
+    }
+
+    ChangeRequestBody(Structures structures) {
+        this.structures = structures;
+    }
 
     /** Adds the next part of the body, and returns whether the caller should continue to read. */
     boolean add(byte[] part, int length) {
@@ -67,11 +85,11 @@ final class ChangeRequestBody {
     /** Returns the response body for a request that {@link #flatten()} has rejected. */
     static byte[] rejection(IllegalArgumentException reason) {
         return JsonMapper.shared()
-                .writeValueAsBytes(SyncConfigEndpoint.badRequest(String.valueOf(reason.getMessage()))
-                        .getBody());
+                .writeValueAsBytes(
+                        Map.of("outcome", "not-applied", "problems", List.of(String.valueOf(reason.getMessage()))));
     }
 
-    private static String flatten(String json) {
+    private String flatten(String json) {
         StringBuilder flat = new StringBuilder();
         int copied = 0;
         try (JsonParser parser = JsonMapper.shared().createParser(json.toCharArray())) {
@@ -83,7 +101,7 @@ final class ChangeRequestBody {
                 checkNew(field, fields);
                 if (parser.nextToken().isStructStart()) {
                     flat.append(json, copied, offset(parser));
-                    flat.append(JsonMapper.shared().writeValueAsString(toText(field, parser, json)));
+                    flat.append(JsonMapper.shared().writeValueAsString(structures.toText(field, parser, json)));
                     copied = offset(parser) + 1;
                 }
             }
@@ -100,22 +118,10 @@ final class ChangeRequestBody {
         }
     }
 
-    private static String toText(String field, JsonParser parser, String json) {
-        if (field.equals("set") && parser.isExpectedStartObjectToken()) {
-            int start = offset(parser);
-            return json.substring(start, offset(parser.skipChildren()) + 1);
-        }
-        if (field.equals("remove") && parser.isExpectedStartArrayToken()) {
-            StringJoiner names = new StringJoiner("\n");
-            while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                names.add(parser.getString());
-            }
-            if (parser.currentToken() == JsonToken.END_ARRAY) {
-                return names.toString();
-            }
-        }
-        throw new IllegalArgumentException("the field '" + Text.quote(field)
-                + "' has the wrong type; only set can be an object, and only remove an array of strings");
+    /** Returns the text of the object or array at which the parser stands, and moves the parser to its end. */
+    public static String sourceOf(JsonParser parser, String json) {
+        int start = offset(parser);
+        return json.substring(start, offset(parser.skipChildren()) + 1);
     }
 
     private static int offset(JsonParser parser) {

@@ -1,0 +1,5 @@
+/** The handling of requests that several endpoints share. */
+@NullMarked
+package io.distsync.boot.internal.endpoint;
+
+import org.jspecify.annotations.NullMarked;
