@@ -241,7 +241,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no majority"
-          runbook: docs/operations/runbook-stores.md#a-raft-member-has-no-majority
+          runbook: docs/operations/runbook-raft.md#a-raft-member-has-no-majority
       - alert: SyncRaftMemberBehind
         expr: max by (application) (sync_raft_lag) > 100
         for: 10m
@@ -249,7 +249,7 @@ groups:
           severity: warning
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
-          runbook: docs/operations/runbook-stores.md#a-raft-member-is-down
+          runbook: docs/operations/runbook-raft.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
         expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
@@ -257,7 +257,7 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft state of {{ $labels.application }} is near its quota"
-          runbook: docs/operations/runbook-stores.md#the-raft-state-is-near-its-quota
+          runbook: docs/operations/runbook-raft.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m
@@ -265,4 +265,4 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft leader of {{ $labels.application }} changes often"
-          runbook: docs/operations/runbook-stores.md#raft-elections-are-frequent
+          runbook: docs/operations/runbook-raft.md#raft-elections-are-frequent

@@ -17,6 +17,7 @@ record Procedure(String title, List<String> commands) {
     static final List<String> GENERAL_PAGES = List.of(
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
+            "docs/operations/runbook-raft.md",
             "docs/operations/runbook-stores.md",
             "docs/operations/redis-procedures.md",
             "docs/operations/upgrading.md",

@@ -40,6 +40,7 @@ class OperatorDocumentsTest {
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
             "docs/operations/runbook-jobs.md",
+            "docs/operations/runbook-raft.md",
             "docs/operations/runbook-stores.md");
 
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);

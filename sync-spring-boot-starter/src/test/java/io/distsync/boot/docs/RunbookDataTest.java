@@ -19,6 +19,8 @@ import io.distsync.event.FailurePolicy;
 import io.distsync.event.MapReadModel;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.SyncJobs;
+import io.distsync.lock.LockGrant;
+import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,6 +129,40 @@ class RunbookDataTest {
 
         await().atMost(BOUND)
                 .until(() -> runbook.get("topics?filter=room").path("resources").isEmpty());
+    }
+
+    @Test
+    void fullRedisAcceptsTheActionsThatFreeMemoryAndRefusesTheOthers() throws Exception {
+        SyncService service = worker.getBean(SyncService.class);
+        try (SyncMap<String> room = service.map(Topic.of("room:42", String.class))) {
+            IntStream.range(0, 100).forEach(i -> room.put("guest" + i, "x".repeat(200_000)));
+        }
+        LockGrant stuck =
+                worker.getBean(SyncLocks.class).tryLock("stuck", BOUND).orElseThrow();
+        worker.getBean(SyncJobs.class)
+                .schedule("reminders", JobSchedule.of("tomorrow", now -> now.plus(Duration.ofDays(1))), run -> {});
+        RunbookRequests runbook = new RunbookRequests(operator, "Topics take too much space");
+        await().atMost(BOUND)
+                .until(() -> runbook.get("jobs?id=reminders@default").has("actions"));
+        redis.call("CONFIG", "SET", "maxmemory", "15mb");
+        try {
+            assertThat(runbook.act("jobs", "reminders@default", "pause").toString())
+                    .contains("not-applied", "out of memory");
+            assertThat(runbook.act("locks", "stuck", "release").toString()).contains("\"applied\"");
+            assertThat(runbook.act("topics", "room:42", "delete").toString()).contains("\"applied\"");
+
+            runbook.read(page -> page.findValuesAsString("id").contains("room:42"));
+            runbook.act(runbook.get("topics?id=room:42"));
+
+            await().atMost(BOUND).until(() -> !runbook.get("topics?id=room:42").has("id"));
+            await().atMost(BOUND)
+                    .until(() -> runbook.act("jobs", "reminders@default", "pause")
+                            .toString()
+                            .contains("\"applied\""));
+        } finally {
+            redis.call("CONFIG", "SET", "maxmemory", "0");
+            stuck.close();
+        }
     }
 
     @Test

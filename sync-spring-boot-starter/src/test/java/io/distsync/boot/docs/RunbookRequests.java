@@ -54,20 +54,35 @@ final class RunbookRequests {
     void act(JsonNode resource) throws IOException, InterruptedException {
         MatchResult command = remaining.remove();
         ObjectNode body = (ObjectNode) JsonMapper.shared().readTree(command.group(2));
-        JsonNode offer = resource.path("actions")
-                .valueStream()
-                .filter(each -> each.path("name").equals(body.path("action")))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(resource + " does not offer " + body));
+        JsonNode offer = offer(resource, body.path("action").asString());
         for (String field : List.of("target", "expected")) {
             if (body.path(field).asString("").equals(field.toUpperCase(Locale.ROOT))) {
                 body.set(field, offer.path(field));
             }
         }
-        JsonNode response = send(request(command)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body.toString())));
+        JsonNode response = post(request(command), body);
         assertThat(response.path("outcome").asString()).as("%s", response).isEqualTo("applied");
+    }
+
+    /** Sends an action that the page names without a command, and returns the response. */
+    JsonNode act(String kind, String id, String action) throws IOException, InterruptedException {
+        JsonNode offer = offer(get(kind + "?id=" + id), action);
+        ObjectNode body = JsonMapper.shared().createObjectNode().put("id", id).put("action", action);
+        body.set("target", offer.path("target")).set("expected", offer.path("expected"));
+        return post(HttpRequest.newBuilder(URI.create(origin + "/actuator/syncadmin/" + kind)), body);
+    }
+
+    private static JsonNode offer(JsonNode resource, String action) {
+        return resource.path("actions")
+                .valueStream()
+                .filter(each -> each.path("name").asString().equals(action))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(resource + " does not offer " + action));
+    }
+
+    private JsonNode post(HttpRequest.Builder request, JsonNode body) throws IOException, InterruptedException {
+        return send(request.header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body.toString())));
     }
 
     /** Reads a path below the endpoint that the page does not show. */
