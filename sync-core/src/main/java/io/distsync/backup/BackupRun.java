@@ -38,6 +38,7 @@ final class BackupRun {
         this.store = store;
         this.codec = codec;
         this.progress = progress;
+        losses.sample(store);
         requireNoUnfinishedRestore();
         writer = new BackupWriter(
                 out,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Detects that the store has lost data during a backup. The topics that the backup has not read yet cannot show this, because a lost
@@ -16,17 +17,36 @@ import java.util.concurrent.CompletionStage;
  */
 final class LossCheck {
 
-    /** The witnesses are spread evenly over the backup, so that they cover each server of a partitioned store. */
+    /** Beyond this number, every second witness is forgotten. */
     private static final int MAX_WITNESSES = 2_048;
+
+    private static final int SAMPLES_PER_PAGE = 32;
 
     private record Witness(long number, String topic, Version head) {}
 
     private final List<Witness> witnesses = new ArrayList<>();
+    private final List<Witness> samples = new ArrayList<>();
     private long candidates;
     private long stride = 1;
 
+    /** Remembers a few topics of each page of the listing, so that the loss of a server also shows before its topics are copied. */
+    void sample(StoreRequests store) {
+        StoreRequests.Window window = store.new Window();
+        store.forEachPage("", topics -> {
+            for (int i = 0; i < topics.size(); i += 1 + topics.size() / SAMPLES_PER_PAGE) {
+                String topic = topics.get(i);
+                window.send(
+                        () -> store.admin().describe(topic),
+                        details -> details.filter(LossCheck::isPermanent)
+                                .ifPresent(found -> samples.add(new Witness(0, topic, found.head()))));
+            }
+        });
+        window.drain();
+    }
+
+    /** Remembers a topic that is about to be copied. */
     void remember(String topic, TopicDetails details) {
-        if (details.options().idleMillis() != Long.MAX_VALUE) {
+        if (!isPermanent(details)) {
             return;
         }
         if (witnesses.size() == MAX_WITNESSES) {
@@ -39,9 +59,14 @@ final class LossCheck {
         candidates++;
     }
 
+    private static boolean isPermanent(TopicDetails details) {
+        return details.options().idleMillis() == Long.MAX_VALUE;
+    }
+
     void requireNone(StoreRequests store) {
         StoreRequests.Window window = store.new Window();
-        for (Witness witness : witnesses) {
+        for (Witness witness :
+                Stream.concat(samples.stream(), witnesses.stream()).toList()) {
             window.send(() -> isIntact(store, witness), intact -> {
                 if (!intact) {
                     throw new NotAppliedException(

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
@@ -105,11 +106,15 @@ final class StoreRequests implements AutoCloseable {
 
     /** Passes each listed name to the action. The store may repeat a name. */
     void forEachTopic(String prefix, Consumer<String> action) {
+        forEachPage(prefix, topics -> topics.forEach(action));
+    }
+
+    void forEachPage(String prefix, Consumer<List<String>> action) {
         String next = null;
         do {
             String cursor = next;
             TopicListing page = call(() -> admin.listTopics(TopicFilter.prefix(prefix), cursor, Limits.MAX_PAGE));
-            page.topics().forEach(action);
+            action.accept(page.topics());
             next = page.next();
         } while (next != null);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.History;
+import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
@@ -51,12 +52,19 @@ class BackupOfLostDataTest extends BackupTestBase {
     }
 
     @Test
+    void lossIsNoticedBeforeAnyAffectedTopicIsCopied() {
+        from.write("orders", put("", "1"));
+
+        assertThatThrownBy(() -> backUp(losingItsDataAt("orders"))).hasMessageContaining("has lost data");
+    }
+
+    @Test
     void droppedIdleTopicAndTrimmedLogAreNoLoss() throws IOException {
         from.write("idle", PLAIN.withIdleMillis(1_000), List.of(put("", "1")));
         from.write("trimmed", put("", "1"));
         from.write("z", put("", "1"));
 
-        backUp(InterceptedBackend.before(source, "describe", "z", count -> {
+        backUp(InterceptedBackend.before(source, "peek", "z", count -> {
             from.fill("trimmed", PLAIN, 2_000, "2");
             time.advance(Duration.ofMinutes(10));
         }));
@@ -69,20 +77,27 @@ class BackupOfLostDataTest extends BackupTestBase {
     private SyncBackend losingItsDataAt(String firstLost) {
         return new InterceptedBackend(source, (operation, topic, request) -> request.get()) {
             private SyncBackend store = source;
+            private boolean copying;
 
-            private StoreAdmin adminFor(String topic) {
-                store = topic.equals(firstLost) ? target : store;
+            @Override
+            public CompletionStage<Page> peek(String topic, Selection selection, int maxBytes) {
+                copying = true; // The copy starts with a read of the marker of a restore.
+                return current().peek(topic, selection, maxBytes);
+            }
+
+            private StoreAdmin current() {
                 return store.admin().orElseThrow();
             }
 
             @Override
             public CompletionStage<Optional<TopicDetails>> describe(String topic) {
-                return adminFor(topic).describe(topic);
+                store = copying && topic.equals(firstLost) ? target : store;
+                return current().describe(topic);
             }
 
             @Override
             public CompletionStage<TimedPage> peekTimed(String topic, Selection selection, int maxBytes) {
-                return adminFor(topic).peekTimed(topic, selection, maxBytes);
+                return current().peekTimed(topic, selection, maxBytes);
             }
 
             @Override

@@ -55,13 +55,13 @@ class CheckpointBackupTest extends BackupTestBase {
         }));
     }
 
-    /** Each attempt to copy a topic starts with its description. The checks at the end start with a second read of the marker. */
+    /** Each attempt to copy a topic starts with its description. All copies lie between two reads of the marker. */
     private InterceptedBackend beforeEachCopy(Consumer<String> action) {
         AtomicInteger markerReads = new AtomicInteger();
         return new InterceptedBackend(source, (operation, topic, request) -> {
             if (topic.equals(RestoreMarker.TOPIC)) {
                 markerReads.incrementAndGet();
-            } else if (operation.equals("describe") && markerReads.get() < 2) {
+            } else if (operation.equals("describe") && markerReads.get() == 1) {
                 action.accept(topic);
             }
             return request.get();

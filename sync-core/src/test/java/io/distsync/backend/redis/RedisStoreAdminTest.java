@@ -24,6 +24,8 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.TopicPart;
+import io.distsync.backup.InvalidBackupException;
+import io.distsync.backup.SyncBackups;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
@@ -32,12 +34,18 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the parts of {@link StoreAdmin} that depend on how Redis stores and scans topics. */
 @ServerTest
@@ -67,6 +75,28 @@ class RedisStoreAdminTest extends DurableRedisTestCase {
             assertThat(new Listing(shop).readRest()).containsExactlyInAnyOrder("of-shop:", "newer");
             assertThatThrownBy(() -> answer(admin(shop).describe("newer"))).isInstanceOf(RejectedException.class);
         }
+    }
+
+    @Test
+    void backupFailsIfRedisLosesItsData(@TempDir Path directory) {
+        IntStream.range(0, 200).forEach(i -> commitTo("t" + i, Mutation.put("", text("x".repeat(20_000)))));
+        Path file = directory.resolve("lost.backup");
+
+        assertThatThrownBy(() -> {
+                    try (OutputStream out = new FilterOutputStream(Files.newOutputStream(file)) {
+                        @Override
+                        public void write(byte[] bytes, int offset, int length) throws IOException {
+                            this.out.write(bytes, offset, length);
+                            if (Files.size(file) > 500_000) {
+                                server.call("FLUSHALL");
+                            }
+                        }
+                    }) {
+                        SyncBackups.of(backend).backUp(out);
+                    }
+                })
+                .hasMessageContaining("has lost data");
+        assertThatThrownBy(() -> SyncBackups.verify(file)).isInstanceOf(InvalidBackupException.class);
     }
 
     @Test
