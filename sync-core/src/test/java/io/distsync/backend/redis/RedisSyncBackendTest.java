@@ -112,10 +112,10 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void fullServerDeletesEntriesAndExpiresMoreLeasesThanOneSweepTakes() {
-        put("key", "1");
         for (int i = 0; i < 150; i++) {
             commitTo("leased" + i, Mutation.put("key", text("1"), LeaseRule.set("holder", Duration.ofHours(1))));
         }
+        put("key", "1");
         assertThat(answer(backend.admin().orElseThrow().isFull("t"))).isFalse();
         String endLeases = "for i = 0, 149 do redis.call('ZADD', 'lease:{leased' .. i .. '}', 1, 'key')"
                 + " redis.call('ZADD', 'expiring', 1, 'leased' .. i) end";
