@@ -28,10 +28,10 @@ class BackupFileTest extends BackupTestBase {
 
     private static final int FORMAT_OFFSET = 15;
 
-    private final byte[] released = readReleased();
+    private final byte[] released = readReleased(FORMAT_1);
 
-    private static byte[] readReleased() {
-        try (InputStream in = requireNonNull(BackupFileTest.class.getResourceAsStream(FORMAT_1))) {
+    private static byte[] readReleased(String name) {
+        try (InputStream in = requireNonNull(BackupFileTest.class.getResourceAsStream(name))) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -62,6 +62,21 @@ class BackupFileTest extends BackupTestBase {
         assertThat(to.log("journal"))
                 .extracting(change -> change.cause() + " " + change.key() + " " + change.headers())
                 .containsExactly("WRITE a {traceparent=1}", "WRITE session {}", "DELETE a {}", "EXPIRED session {}");
+    }
+
+    @Test
+    @DisplayName("K11: an expiring entry of format 1 is restored")
+    void expiringEntryOfFormat1IsRestored() throws IOException {
+        Files.write(file, readReleased("/backups/format-1-expiring.backup"));
+
+        restore(target);
+
+        time.advance(Duration.ofMinutes(59));
+        assertThat(to.entries("events:orders"))
+                .extracting(entry -> entry.key() + " " + entry.leaseId())
+                .containsExactly("r receipt");
+        time.advance(Duration.ofMinutes(1));
+        assertThat(to.entries("events:orders")).isEmpty();
     }
 
     @Test

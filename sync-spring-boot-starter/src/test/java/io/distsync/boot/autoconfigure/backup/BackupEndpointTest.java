@@ -219,7 +219,7 @@ class BackupEndpointTest {
                         "--noproxy '*' " + request().build().uri());
         AtomicInteger reads = new AtomicInteger();
         store.beforeRequest(name -> {
-            if (name.equals("peek") && reads.incrementAndGet() > TOPICS / 2) {
+            if (name.equals("peekTimed") && reads.incrementAndGet() > TOPICS / 2) {
                 throw new RejectedException("the store is damaged");
             }
         });
