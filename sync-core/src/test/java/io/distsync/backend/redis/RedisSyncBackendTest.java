@@ -127,7 +127,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
             assertThatThrownBy(() -> commit(Mutation.delete("key"), Mutation.put("other", text("2"))))
                     .hasMessageContaining("OOM");
             assertThat(commit(Mutation.delete("key")).outcome(0)).isNotNull();
-            await().atMost(BOUND).until(() -> server.call("KEYS", "lease:*").equals(List.of()));
+            await().atMost(BOUND).until(() -> List.of().equals(server.call("KEYS", "lease:*")));
         } finally {
             server.call("CONFIG", "SET", "maxmemory", "0");
         }
