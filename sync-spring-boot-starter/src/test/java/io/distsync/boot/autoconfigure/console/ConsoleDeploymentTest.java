@@ -69,7 +69,7 @@ class ConsoleDeploymentTest {
         started.add(ConsoleApplication.start(
                 arguments("server.port=" + port, secured(ConsoleApplication.ServletForm.class))));
         String commands = Repository.read("docs/operations/runbook.md")
-                .split("```(bash)?")[1]
+                .split("```(bash)?", -1)[1]
                 .replace("localhost:8080", "127.0.0.1:" + port)
                 .replace("/jobs", "/bells");
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", commands)
