@@ -156,6 +156,14 @@ class RuntimeHintsTest {
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsString",
                         "Download tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
+                        // The types of topics that a scan of the class path has found.
+                        "DeclaredTypes org.springframework.util.ClassUtils.resolveClassName",
+                        // The console registers its files.
+                        "PageFiles java.lang.Class.getResourceAsStream",
+                        // Checks for Spring Security and for the Raft module.
+                        "ConsoleHeaders java.lang.Class.getClassLoader",
+                        "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",
+                        "RaftExportListener org.springframework.util.ClassUtils.isPresent",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
                         // Cached values, which each application must register itself.
