@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -37,7 +38,9 @@ public final class NamedTopics<V> {
     private final StoreAccess store;
     private final String prefix;
     private final Function<String, Topic<V>> topics;
-    private final PayloadFormat<V> format;
+
+    /** A codec of the application may lack this format, which must not fail the startup. */
+    private final Supplier<PayloadFormat<V>> format;
 
     /** @param topics returns the recipe's topic for a topic name */
     public NamedTopics(SyncService service, String prefix, Class<V> type, Function<String, Topic<V>> topics) {
@@ -45,7 +48,7 @@ public final class NamedTopics<V> {
         this.store = new StoreAccess(service);
         this.prefix = prefix;
         this.topics = topics;
-        this.format = service.codec().format(type);
+        this.format = () -> service.codec().format(type);
     }
 
     public StoreAccess store() {
@@ -97,7 +100,7 @@ public final class NamedTopics<V> {
             page = store.peek(topic, new Selection.Range("", after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
             entries.addAll(page.entries());
         }
-        return TopicContents.decode(topic.substring(prefix.length()), first.head(), entries, format);
+        return TopicContents.decode(topic.substring(prefix.length()), first.head(), entries, format.get());
     }
 
     /**

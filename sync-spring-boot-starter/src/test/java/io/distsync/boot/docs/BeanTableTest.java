@@ -27,9 +27,9 @@ class BeanTableTest {
             Pattern.compile("## Beans\\R.*?\\R\\|---\\|---\\|\\R(.*?)\\R\\R", Pattern.DOTALL);
     private static final Pattern NAME = Pattern.compile("`(\\w+)(?:<T>)?`");
 
-    /** Matches the types that applications use, excluding the starter's internals. */
+    /** Matches the types that applications use, excluding internal types. */
     private static final Pattern API = Pattern.compile(
-            "io\\.distsync\\.(?!boot\\.(autoconfigure|internal)\\.).*|net\\.javacrumbs\\.shedlock\\..*|org\\.springframework\\.(cloud|integration)\\..*");
+            "io\\.distsync\\.(?!internal\\.|boot\\.(autoconfigure|internal)\\.).*|net\\.javacrumbs\\.shedlock\\..*|org\\.springframework\\.(cloud|integration)\\..*");
 
     /** Subtypes and supertypes of documented types, which need no row of their own. */
     private static final Set<String> RELATED_TYPES =

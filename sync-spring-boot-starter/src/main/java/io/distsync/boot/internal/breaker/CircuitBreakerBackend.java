@@ -10,6 +10,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.BackendUnavailableException;
@@ -193,6 +194,12 @@ final class CircuitBreakerBackend implements SyncBackend {
     @Override
     public CompletionStage<Optional<Instant>> readClock() {
         return backend.readClock();
+    }
+
+    /** Bypasses the breaker, so that an open circuit does not hide the store from operators. */
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return backend.admin();
     }
 
     @Override
