@@ -145,6 +145,7 @@ abstract class LoadedTopicCases {
         admin.raiseEpoch(minimum);
         admin.raiseEpoch(1);
 
+        assertThat(admin.epochFloor()).isGreaterThanOrEqualTo(minimum);
         assertThat(updated.head()).isEqualTo(before);
         Version after = updated.committed(List.of(Check.versionIs("a", before)), put("a"))
                 .head();
@@ -188,11 +189,9 @@ abstract class LoadedTopicCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B82: the epoch floor covers the raised epoch and the epochs of dropped topics")
-    void epochFloorCoversRaisedAndDroppedEpochs(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {
-        long minimum = epochAhead(store);
-        admin.raiseEpoch(minimum);
-        assertThat(admin.epochFloor()).isGreaterThanOrEqualTo(minimum);
+    @DisplayName("B82: the epoch floor covers the epochs of dropped topics")
+    void epochFloorCoversDroppedTopics(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {
+        admin.raiseEpoch(epochAhead(store));
         Duration idle = Duration.ofMinutes(10);
         store.advance(Duration.ofSeconds(1));
         Version token = topic.withOptions(TopicOptions.defaults().withIdleMillis(idle.toMillis()))
