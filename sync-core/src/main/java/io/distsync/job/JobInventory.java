@@ -150,8 +150,7 @@ final class JobInventory implements ResourceKind {
             resource.problem("The job is overdue by " + overdue(status) + ".");
         }
         if (status.failures() > 0 && !paused) {
-            resource.problem("The job is failing: " + status.failures()
-                    + " of its attempts have failed since its last success.");
+            resource.problem("The job is failing. Failed attempts since its last success: " + status.failures() + ".");
         }
         if (job.local() != null && job.local().problem() != null) {
             resource.problem("This node cannot run the job: " + job.local().problem());
