@@ -7,11 +7,26 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.SyncConfig;
+import io.distsync.console.Ledger.Deposited;
+import io.distsync.election.Candidacy;
+import io.distsync.election.LeaderTerm;
+import io.distsync.election.LeadershipListener;
+import io.distsync.election.RevocationReason;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.Expected;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.registry.Registration;
+import io.distsync.registry.ServiceInstance;
+import io.distsync.registry.SyncRegistry;
 import io.distsync.sample.Browser;
+import io.distsync.semaphore.Permit;
+import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
 import io.distsync.shard.SyncShards;
@@ -23,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +56,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
 
-/** Operates two nodes on Redis through the console. The page comes from one node, and the resources belong to the other. */
+/**
+ * Operates two nodes on Redis through the console. The page comes from one node, and the resources belong to the other. The class is
+ * long because its cases share the browser and the nodes, which start slowly.
+ */
 @ServerTest
 @FullBuildTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -68,7 +88,7 @@ class ConsoleBrowserTest {
         other = closeLater(ConsoleNode.start(
                 "web-2",
                 redis.port(),
-                "test.basic=true",
+                "test.csrf=spa",
                 "server.servlet.context-path=/shop",
                 "management.endpoints.web.path-mapping.syncconsole=tools/console"));
         operator = new Operator(browser, "http://127.0.0.1:" + portOf(one) + "/actuator/syncconsole");
@@ -205,22 +225,36 @@ class ConsoleBrowserTest {
         operator.click("#messages button");
         operator.click("[aria-label='Roll back to version 1']");
         operator.sees(".difference", "− pool.size = 50+ pool.size = 20");
+        operator.looksAt("rollback");
         operator.confirm("the sale is over");
 
         operator.sees("#config-version", "Version 3");
+        operator.looksAt("history");
         assertThat(config.read("default").values()).isEqualTo(original);
         assertThat(operator.text("body")).doesNotContain("hunter2");
     }
 
     @Test
-    void viewerAndEndedSessionChangeNothing() {
-        operator.signIn("victor", link("parcels", "parcel-1"));
+    void viewerSeesNoActions() {
+        operator.signIn("victor", "?kind=nodes");
+
+        for (String screen : List.of("?page=config", "?page=backup", link("jobs", "settle-payments@default"))) {
+            operator.open(screen);
+
+            operator.sees("main", "Your account may only read here.");
+            assertThat(browser.all("main button")).as(screen).isEmpty();
+        }
+        operator.looksAt("viewer");
+    }
+
+    @Test
+    void endedSessionChangesNothing() {
+        operator.signIn("olga", link("parcels", "parcel-1"));
         operator.click("[data-action=forward]");
-        operator.confirm("late");
-        operator.sees("dialog", "Not applied. Your account does not have the permission.");
 
         operator.signOut();
-        operator.confirm("");
+        operator.confirm("late");
+
         operator.sees("dialog", "Not applied. Your session has ended.");
         operator.sees(".alerts", "Sign in again");
         operator.sees("#freshness", "Stale");
@@ -294,13 +328,13 @@ class ConsoleBrowserTest {
         operator.looksAt("search");
         browser.press("j");
         browser.press(Keys.ENTER);
-        operator.click("[data-action=run]");
-        operator.confirm("try again");
+        operator.applies("run");
         operator.find(".timeline .run[data-mark=bad]");
         operator.looksAt("job");
 
         browser.press("o");
-        operator.sees(".finding", "settle-payments");
+        operator.sees("#freshness", "Live");
+        assertThat(browser.all(".finding a")).extracting(WebElement::getText).contains("settle-payments");
         operator.looksAt("overview");
     }
 
@@ -320,6 +354,106 @@ class ConsoleBrowserTest {
         }
     }
 
+    @Test
+    void lagOfAFailedProjectionGrowsUntilTheOperatorSkipsTheEvent() {
+        EventStore<Deposited> deposits = other.getBeanProvider(
+                        new ParameterizedTypeReference<EventStore<Deposited>>() {})
+                .getObject();
+        deposits.append("account-7", Expected.any(), List.of(new Deposited(-1), new Deposited(500)));
+        operator.signIn("olga", link("projections", "balances@ledger"));
+        operator.sees(".figure", "2 events behind");
+
+        deposits.append("account-8", Expected.any(), Collections.nCopies(40, new Deposited(500)));
+
+        operator.sees("main", "The lag has grown by 40");
+        operator.find("[data-action=skip]");
+        operator.looksAt("projection");
+        operator.applies("skip");
+        operator.sees(".figure", "Caught up");
+    }
+
+    @Test
+    @SuppressWarnings("try") // The candidacy only has to be open.
+    void operatorReleasesAPermitAndEndsATerm() {
+        CompletableFuture<LeaderTerm> firstTerm = new CompletableFuture<>();
+        LeadershipListener listener = new LeadershipListener() {
+            @Override
+            public void elected(LeaderTerm term) {
+                firstTerm.complete(term);
+            }
+
+            @Override
+            public void revoked(LeaderTerm term, RevocationReason reason) {}
+        };
+        try (Permit permit = other.getBean(SyncSemaphores.class)
+                        .semaphore("exports", 3)
+                        .tryAcquire(2, TIMEOUT)
+                        .orElseThrow();
+                Candidacy ignored = other.getBean(SyncElections.class).join("importer", listener)) {
+            LeaderTerm term = assertThat(firstTerm).succeedsWithin(TIMEOUT).actual();
+            operator.signIn("olga", link("semaphores", "exports"));
+            operator.sees(".queue .holder", "2 permits");
+            operator.looksAt("semaphore");
+            operator.applies("release");
+            await().atMost(TIMEOUT).until(() -> !permit.isValid());
+
+            operator.open(link("elections", "importer"));
+            operator.sees(".queue .holder", "web-2");
+            operator.looksAt("election");
+            operator.applies("step-down");
+            await().atMost(TIMEOUT).until(() -> !term.isValid());
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The registration only has to be open.
+    void operatorTakesAnInstanceOutOfServiceAndClearsACache() {
+        SyncRegistry registry = other.getBean(SyncRegistry.class);
+        try (Registration ignored = registry.register(ServiceInstance.of("orders", "127.0.0.1", 8080))) {
+            operator.signIn("olga", link("instances", "orders"));
+            operator.find("[data-action=out-of-service]");
+            operator.looksAt("service");
+            operator.applies("out-of-service");
+            assertThat(registry.fetch("orders").available()).isEmpty();
+        }
+        SyncCache<String, String> products = other.getBean(SyncCaches.class).cache("products", String.class);
+        assertThat(products.get("7", key -> "old")).isEqualTo("old");
+
+        operator.open(link("caches", "products"));
+        operator.find("[data-action=clear]");
+        operator.looksAt("cache");
+        operator.applies("clear");
+
+        await().atMost(TIMEOUT).until(() -> "new".equals(products.get("7", key -> "new")));
+    }
+
+    @Test
+    void topicIsRemovedAfterTheOperatorRepeatsItsId() {
+        other.getBean(SyncService.class).map(Topic.of("obsolete", String.class)).put("a", "b");
+        operator.signIn("olga", link("topics", "obsolete"));
+
+        operator.click("[data-action=remove]");
+        operator.sees("dialog", "Type “obsolete” to confirm");
+        browser.press("obsolete");
+        operator.looksAt("remove");
+        operator.confirm("unused");
+
+        operator.sees("#messages", "Applied.");
+    }
+
+    @Test
+    void emptyScreensSayWhyTheyAreEmpty() {
+        operator.signIn("olga", "?kind=locks&filter=nothing");
+        operator.sees("main", "No name contains “nothing”.");
+        operator.looksAt("empty");
+
+        operator.open(link("locks", "nothing"));
+        operator.sees("main", "This resource does not exist at the moment.");
+
+        operator.open("?kind=nothing");
+        operator.sees("main", "This node has no kind named “nothing”.");
+    }
+
     /** This node has basic authentication, the CSRF token of a cookie, a context path and a mapped path. */
     @Test
     void backupAndActionsWorkOnTheOtherNode(@TempDir Path downloads) {
@@ -337,12 +471,27 @@ class ConsoleBrowserTest {
         basic.sees("main", "Completed");
         basic.looksAt("backup");
 
+        pauseAndResumeTheJob(basic);
+    }
+
+    private static void pauseAndResumeTheJob(Operator basic) {
         basic.open(link("jobs", "settle-payments@default"));
-        basic.click("[data-action=pause]");
-        basic.confirm("maintenance");
-        basic.click("[data-action=resume]");
-        basic.confirm("done");
+        basic.applies("pause");
+        basic.applies("resume");
         basic.find("[data-action=pause]");
+    }
+
+    /** Without sessions, Spring Security replaces the token in the cookie after every request. */
+    @Test
+    void actionsWorkWithBasicAuthenticationAndAMaskedCookieToken() {
+        try (ConfigurableApplicationContext third =
+                ConsoleNode.start("web-3", redis.port(), "test.csrf=cookie", "server.servlet.context-path=/third")) {
+            Operator basic = new Operator(
+                    browser, "http://olga:secret@localhost:" + portOf(third) + "/third/actuator/syncconsole");
+
+            pauseAndResumeTheJob(basic);
+            browser.visit("about:blank");
+        }
     }
 
     @Test
@@ -362,12 +511,18 @@ class ConsoleBrowserTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void firstScreenReportsAnUnreachableStore() {
+    void firstScreenReportsAnUnreachableStoreUntilItReturns() {
         operator.signIn("olga", "");
 
         redis.kill();
 
         operator.sees("main", "The store is unreachable from this node.");
+        assertThat(operator.text("#verdict")).isEqualTo("The store is unreachable");
+        assertThat(operator.text("#freshness")).isIn("No store", "Stale");
         operator.looksAt("outage");
+
+        redis.start();
+
+        browser.await(driver -> !operator.text("main").contains("The store is unreachable"));
     }
 }

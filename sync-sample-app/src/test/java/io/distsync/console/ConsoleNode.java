@@ -10,16 +10,20 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpMethod;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
+import org.springframework.security.config.http.SessionCreationPolicy;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /** A node with the console behind Spring Security. The user olga may act, and the user victor may only read. */
 @EnableAutoConfiguration
+@Import(Ledger.class)
 class ConsoleNode {
 
     private static final String POLICY = "default-src 'self'; frame-ancestors 'none'";
@@ -60,9 +64,14 @@ class ConsoleNode {
             requests.anyRequest().authenticated();
         });
         http.httpBasic(withDefaults());
-        return environment.containsProperty("test.basic")
-                ? http.csrf(CsrfConfigurer::spa).build()
-                : http.formLogin(withDefaults()).build();
+        switch (environment.getProperty("test.csrf", "session")) {
+            case "spa" -> http.csrf(CsrfConfigurer::spa);
+            case "cookie" ->
+                http.csrf(csrf -> csrf.csrfTokenRepository(CookieCsrfTokenRepository.withHttpOnlyFalse()))
+                        .sessionManagement(sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS));
+            default -> http.formLogin(withDefaults());
+        }
+        return http.build();
     }
 
     @Bean

@@ -42,8 +42,12 @@ record Operator(Browser browser, String console) {
     }
 
     WebElement find(String selector) {
-        return browser.await(
-                driver -> browser.all(selector).stream().findFirst().orElse(null));
+        try {
+            return browser.await(
+                    driver -> browser.all(selector).stream().findFirst().orElse(null));
+        } catch (TimeoutException e) {
+            throw new AssertionError("Nothing matches '" + selector + "'. The page shows: " + text("body"), e);
+        }
     }
 
     void click(String selector) {
@@ -64,6 +68,13 @@ record Operator(Browser browser, String console) {
 
     void confirm(String reason) {
         find("dialog[open] [name=reason]").sendKeys(reason, Keys.ENTER);
+    }
+
+    /** Takes an action of the resource on the screen, and waits for its success. */
+    void applies(String action) {
+        click("[data-action=" + action + "]");
+        confirm("maintenance");
+        sees("#messages", "Applied.");
     }
 
     /** Checks that the screen fits a small phone. */

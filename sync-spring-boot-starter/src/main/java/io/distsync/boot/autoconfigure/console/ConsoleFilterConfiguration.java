@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.console;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -16,8 +17,8 @@ class ConsoleFilterConfiguration {
     static class ServletConfiguration {
 
         @Bean
-        ServletConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console) {
-            return new ServletConsoleFilter(console.paths());
+        ServletConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console, BeanFactory beans) {
+            return new ServletConsoleFilter(console.paths(), beans);
         }
     }
 
@@ -27,8 +28,8 @@ class ConsoleFilterConfiguration {
     static class ReactiveConfiguration {
 
         @Bean
-        ReactiveConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console) {
-            return new ReactiveConsoleFilter(console.paths());
+        ReactiveConsoleFilter syncConsoleFilter(SyncConsoleEndpoint console, BeanFactory beans) {
+            return new ReactiveConsoleFilter(console.paths(), beans);
         }
     }
 }

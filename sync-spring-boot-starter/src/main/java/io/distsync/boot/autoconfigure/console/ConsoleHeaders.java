@@ -18,6 +18,9 @@ final class ConsoleHeaders {
     /** Tells the page that the browser sends credentials with each request, as it does for basic authentication. */
     static final String AUTHORIZATION_SEEN = "Sync-Authorization";
 
+    /** Marks the response to a {@code GET} if Spring Security would refuse this user a {@code POST} to the same URL. */
+    static final Map<String, String> READ_ONLY = Map.of("Sync-Access", "read-only");
+
     private ConsoleHeaders() {}
 
     /** Returns the headers that tell the page how to send the token. Scripts of other origins cannot read them. */

@@ -29,11 +29,17 @@ final class ConsolePaths {
     /** The path of the page without a trailing slash. It is absent if an endpoint filter has removed the console. */
     private final SingletonSupplier<Optional<String>> page;
 
+    /** The paths of the endpoints that accept changes, each with a trailing slash. */
+    private final SingletonSupplier<List<String>> writablePaths;
+
     ConsolePaths(Supplier<PathMappedEndpoints> endpoints) {
         this.endpoints = SingletonSupplier.of(endpoints);
         this.page =
                 SingletonSupplier.of(() -> Optional.ofNullable(endpoints.get().getPath(CONSOLE))
                         .map(path -> StringUtils.trimTrailingCharacter(path, '/')));
+        this.writablePaths = SingletonSupplier.of(() -> writableEndpoints().stream()
+                .map(id -> endpoints.get().getPath(EndpointId.of(id)) + "/")
+                .toList());
     }
 
     /** Returns the directory of the files, relative to the page. */
@@ -70,6 +76,11 @@ final class ConsolePaths {
         return page.obtain()
                 .filter(root -> path.equals(root) || (path.startsWith(root) && path.lastIndexOf('/') == root.length()))
                 .isPresent();
+    }
+
+    /** Returns whether the console is exposed and may post changes to a path within the application. */
+    boolean acceptsChanges(String path) {
+        return page.obtain().isPresent() && writablePaths.obtain().stream().anyMatch((path + "/")::startsWith);
     }
 
     boolean isSession(String path) {

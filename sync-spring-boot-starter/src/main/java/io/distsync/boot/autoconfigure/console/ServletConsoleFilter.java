@@ -8,18 +8,19 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.HttpHeaders;
-import org.springframework.security.web.csrf.CsrfToken;
 
 /** Adds the {@link ConsoleHeaders} in a servlet container. The filter has no order, so it follows Spring Security's filter. */
 final class ServletConsoleFilter implements Filter {
 
     private final ConsolePaths paths;
+    private final BeanFactory beans;
 
-    ServletConsoleFilter(ConsolePaths paths) {
+    ServletConsoleFilter(ConsolePaths paths, BeanFactory beans) {
         this.paths = paths;
+        this.beans = beans;
     }
 
     @Override
@@ -35,6 +36,12 @@ final class ServletConsoleFilter implements Filter {
     private void addHeaders(HttpServletRequest request, HttpServletResponse response) {
         String path = Objects.requireNonNullElse(request.getPathInfo(), request.getServletPath());
         if (!paths.contains(path)) {
+            if (ConsoleHeaders.SECURITY_PRESENT
+                    && request.getMethod().equals("GET")
+                    && paths.acceptsChanges(path)
+                    && ServletSecurity.refusesPost(request, beans)) {
+                ConsoleHeaders.READ_ONLY.forEach(response::setHeader);
+            }
             return;
         }
         ConsoleHeaders.ALWAYS.forEach(response::setHeader);
@@ -42,17 +49,7 @@ final class ServletConsoleFilter implements Filter {
             response.setHeader(ConsoleHeaders.AUTHORIZATION_SEEN, "present");
         }
         if (ConsoleHeaders.SECURITY_PRESENT && paths.isSession(path)) {
-            Security.csrfHeaders(request).forEach(response::setHeader);
-        }
-    }
-
-    /** Only an application with Spring Security loads this class. */
-    private static final class Security {
-
-        static Map<String, String> csrfHeaders(ServletRequest request) {
-            return request.getAttribute(CsrfToken.class.getName()) instanceof CsrfToken token
-                    ? ConsoleHeaders.csrf(token.getHeaderName(), token.getToken())
-                    : Map.of();
+            ServletSecurity.csrfHeaders(request, beans).forEach(response::setHeader);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnWebApplication
 @ConditionalOnBean(SyncService.class)
-@ImportRuntimeHints(PageFiles.class)
+@ImportRuntimeHints({PageFiles.class, ServletSecurity.Hints.class})
 public final class SyncConsoleAutoConfiguration {
 
     @Bean

@@ -113,6 +113,8 @@ class ConsoleDeploymentTest {
         viewer.logIn("victor");
         assertPageWorks(viewer);
         assertThat(viewer.ring(session, viewer.session().csrf())).isEqualTo(403);
+        assertThat(viewer.mayOnlyRead(session)).isTrue();
+        assertThat(operator.mayOnlyRead(session)).isFalse();
     }
 
     @Test
@@ -127,8 +129,10 @@ class ConsoleDeploymentTest {
         Session session = operator.session();
         assertThat(session.header("Sync-Authorization")).isNotEmpty();
         assertThat(operator.ring(session, Map.of())).isIn(401, 403);
-        assertThat(operator.ring(session, Map.of(session.header("Sync-Csrf-Header"), operator.cookie("XSRF-TOKEN"))))
-                .isEqualTo(200);
+        assertThat(session.header("Sync-Csrf-Token")).isEqualTo(operator.cookie("XSRF-TOKEN"));
+        assertThat(operator.ring(session, session.csrf())).isEqualTo(200);
+        assertThat(operator.mayOnlyRead(session)).isFalse();
+        assertThat(operator.withPassword("victor").mayOnlyRead(session)).isTrue();
     }
 
     @Test
@@ -147,6 +151,8 @@ class ConsoleDeploymentTest {
         assertThat(operator.ring(session, Map.of(session.header("Sync-Csrf-Header"), operator.cookie("XSRF-TOKEN"))))
                 .isEqualTo(403);
         assertThat(operator.ring(session, session.csrf())).isEqualTo(200);
+        assertThat(operator.mayOnlyRead(session)).isFalse();
+        assertThat(operator.withPassword("victor").mayOnlyRead(session)).isTrue();
     }
 
     @ParameterizedTest
@@ -165,6 +171,7 @@ class ConsoleDeploymentTest {
         Session session = visitor.session();
         assertThat(session.header("Sync-Csrf-Token")).isEmpty();
         assertThat(visitor.ring(session, Map.of())).isEqualTo(200);
+        assertThat(visitor.mayOnlyRead(session)).isFalse();
     }
 
     private static void assertPageWorks(Visitor visitor) throws Exception {

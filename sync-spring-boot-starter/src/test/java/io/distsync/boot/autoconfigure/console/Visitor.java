@@ -117,6 +117,12 @@ final class Visitor {
         return send(request(url).header("Accept", accept));
     }
 
+    boolean mayOnlyRead(Session session) throws IOException, InterruptedException {
+        HttpResponse<String> response = get(session.endpoint("syncadmin", "/bells"), "application/json");
+        assertThat(response.statusCode()).isEqualTo(200);
+        return response.headers().allValues("Sync-Access").contains("read-only");
+    }
+
     /** Takes an action, and returns the status. */
     int ring(Session session, Map<String, String> csrf) throws IOException, InterruptedException {
         HttpRequest.Builder request = request(session.endpoint("syncadmin", "/bells"))

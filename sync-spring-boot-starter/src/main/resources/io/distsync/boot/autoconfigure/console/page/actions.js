@@ -34,7 +34,7 @@ function ask(kind, resource, offer, part) {
     content: [
       facts({ owner, target: owner ? null : offer.target, expected: offer.expected }),
       offer.warning && notice('warn', '', offer.warning),
-      offer.arguments.map((name) => (name === 'value' ? editor.view : field(label(name), h('input', { name, required: true })))),
+      offer.arguments.map((name) => (name === 'value' ? editor.view : argumentField(name, resource))),
     ],
     submit: (fields) => {
       const problem = editor?.problem(fields.value);
@@ -49,6 +49,11 @@ function ask(kind, resource, offer, part) {
       });
     },
   });
+}
+
+function argumentField(name, { id }) {
+  return field(name === 'confirm' ? `Type “${id}” to confirm` : label(name),
+    h('input', { name, required: true, autofocus: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' }));
 }
 
 /** Edits the value as text, so that every digit of a number survives. `stored` is undefined if the value is hidden. */

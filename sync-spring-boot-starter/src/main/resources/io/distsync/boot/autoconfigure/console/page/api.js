@@ -4,6 +4,7 @@ import { setServerTime } from './format.js';
 import { parse } from './json.js';
 
 const TIMEOUT_MILLIS = 60_000;
+const MAX_WAIT_FOR_READS_MILLIS = 3_000;
 
 /** The URL of the page may contain a password, which `fetch` refuses. */
 const SESSION_URL = Object.assign(new URL('session', import.meta.url), { username: '', password: '' });
@@ -73,35 +74,53 @@ function urlOf([endpoint, ...segments], query = {}) {
   return url;
 }
 
+/** The paths whose last response said that Spring Security would refuse this user a change. */
+const readOnlyPaths = new Set();
+
+export function mayOnlyRead(path) {
+  return readOnlyPaths.has(path.join('/'));
+}
+
+const runningReads = new Set();
+let readsMayStart;
+
 /** Reads a path, which is an endpoint's id followed by segments. Throws a Failure. */
 export async function get(path, query) {
-  return bodyOf(await request(urlOf(path, query)));
+  await readsMayStart;
+  const reading = request(urlOf(path, query));
+  runningReads.add(reading);
+  const response = await reading.finally(() => runningReads.delete(reading));
+  if (response.headers.get('Sync-Access') === 'read-only') readOnlyPaths.add(path.join('/'));
+  else if (response.ok) readOnlyPaths.delete(path.join('/'));
+  return bodyOf(response);
 }
 
 /**
- * Spring Security expects either the masked token of the session or, after `csrf.spa()`, the plain token of its cookie. It refuses
- * a wrong token before the endpoint runs, so the second attempt cannot repeat a change.
+ * Posts with a current CSRF token. An application without sessions replaces the token after every request, so no read may end
+ * between the two steps.
  */
-function csrfAttempts() {
-  if (!session.csrf) return [{}];
-  const cookie = /(?:^|; )XSRF-TOKEN=([^;]+)/.exec(document.cookie)?.[1];
-  return [cookie, session.csrf.token].filter(Boolean).map((token) => ({ [session.csrf.header]: token }));
+async function postWithToken(url, options) {
+  const patience = new Promise((resolve) => setTimeout(resolve, MAX_WAIT_FOR_READS_MILLIS));
+  const loading = Promise.race([Promise.allSettled(runningReads), patience]).then(loadSession);
+  readsMayStart = Promise.allSettled([loading]);
+  const { csrf } = await loading.catch((failure) => { throw Object.assign(failure, { outcome: 'not-applied' }); });
+  const attempt = (token) => request(url, {
+    ...options, method: 'POST', headers: { 'Content-Type': 'application/json', ...QUIET, ...(csrf && { [csrf.header]: token }) },
+  });
+  const response = await attempt(csrf?.token);
+  // A custom handler on WebFlux may expect the token of the cookie. The endpoint has not run, so no change is repeated.
+  const cookie = csrf && /(?:^|; )XSRF-TOKEN=([^;]+)/.exec(document.cookie)?.[1];
+  return response.status === 403 && cookie && cookie !== csrf.token ? attempt(cookie) : response;
 }
 
 /** Posts JSON and returns the successful response. A Failure has an `outcome`, which is `not-applied` or `unknown`. */
 export async function post(path, body, signal) {
-  await loadSession().catch((failure) => { throw Object.assign(failure, { outcome: 'not-applied' }); });
   try {
-    let response;
-    for (const csrf of csrfAttempts()) {
-      const headers = { 'Content-Type': 'application/json', ...QUIET, ...csrf };
-      response = await request(urlOf(path), { method: 'POST', headers, body: JSON.stringify(body), signal });
-      if (response.status !== 403) break;
-    }
+    const response = await postWithToken(urlOf(path), { body: JSON.stringify(body), signal });
     return response.ok ? response : await bodyOf(response);
   } catch (failure) {
     const isRefused = failure.body?.outcome ? failure.body.outcome !== 'unknown' : failure.status >= 400 && failure.status < 500;
-    throw Object.assign(failure, { outcome: isRefused ? 'not-applied' : 'unknown' });
+    throw Object.assign(failure, { outcome: failure.outcome ?? (isRefused ? 'not-applied' : 'unknown') });
   }
 }
 

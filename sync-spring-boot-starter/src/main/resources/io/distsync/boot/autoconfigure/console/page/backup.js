@@ -1,12 +1,12 @@
 // Downloads a backup. The browser receives a file only after the whole response has arrived.
 
-import { get, isExposed, post, session } from './api.js';
+import { get, isExposed, mayOnlyRead, post, session } from './api.js';
 import { announce, confirm } from './dialog.js';
 import { h } from './dom.js';
 import { bytes, count, duration } from './format.js';
 import { Reading } from './live.js';
 import { facts } from './values.js';
-import { button, card, empty, heading, notExposed, notice, sentence, whenRead } from './widgets.js';
+import { button, card, empty, heading, notExposed, notice, readOnlyNotice, sentence, whenRead } from './widgets.js';
 
 const TITLE = 'Backup';
 const KEEP_FILE_MILLIS = 600_000;
@@ -27,7 +27,8 @@ export function backupScreen() {
     readings: () => [node],
     view: () => [
       heading(TITLE, 'One file with the data of the store. An empty store of any mode can restore it.',
-        !running && h('button.primary', { type: 'button', onclick: ask }, 'Download a backup')),
+        node.value && !running && !mayOnlyRead(['syncbackup']) && h('button.primary', { type: 'button', onclick: ask }, 'Download a backup')),
+      mayOnlyRead(['syncbackup']) && readOnlyNotice(),
       running && card('Download', progress(node.value?.running)),
       whenRead(node, (value) => [
         value.running && !running && card('Running on this node', facts(value.running)),

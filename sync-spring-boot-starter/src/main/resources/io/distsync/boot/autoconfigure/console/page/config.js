@@ -1,6 +1,6 @@
 // The live configuration of one profile: its values, the operator's unsaved changes, and its history.
 
-import { get, isExposed, session } from './api.js';
+import { get, isExposed, mayOnlyRead, session } from './api.js';
 import { draftOf, MASK } from './config-draft.js';
 import { review } from './config-review.js';
 import { h, redraw } from './dom.js';
@@ -9,7 +9,7 @@ import { Reading } from './live.js';
 import { go, href } from './route.js';
 import { facts, show, time, verbatim } from './values.js';
 import {
-  button, card, empty, field, filterBox, heading, notExposed, notice, pill, sentence, settingNotice, table, whenRead,
+  button, card, empty, field, filterBox, heading, notExposed, notice, pill, readOnlyNotice, sentence, settingNotice, table, whenRead,
 } from './widgets.js';
 
 const TITLE = 'Configuration';
@@ -44,7 +44,8 @@ export function configScreen(route) {
   };
 }
 
-const isWritable = () => session.writable.includes('syncconfig');
+const changesAreOn = () => session.writable.includes('syncconfig');
+const isWritable = (profile) => changesAreOn() && !mayOnlyRead(['syncconfig', profile]);
 
 function profiles(selected, node) {
   const onsubmit = (event) => {
@@ -69,7 +70,8 @@ function nodeProblems({ problems, rejectedVersions, versions, lostVersions, igno
 function notices({ current, shown }) {
   const values = Object.values(shown.values);
   return [
-    !isWritable() && settingNotice('Changes are off.', 'management.endpoint.syncconfig.access=unrestricted', 'Secure the endpoint first.'),
+    changesAreOn() && !isWritable(current.profile) && readOnlyNotice(),
+    !changesAreOn() && settingNotice('Changes are off.', 'management.endpoint.syncconfig.access=unrestricted', 'Secure the endpoint first.'),
     values.length > 0 && values.every((value) => value === MASK)
       && settingNotice('Values are hidden.', 'management.endpoint.syncconfig.show-values=when-authorized', 'Secrets stay masked.'),
     shown.version !== current.version && notice('warn', `This is the earlier version ${shown.version}.`,
@@ -78,7 +80,7 @@ function notices({ current, shown }) {
 }
 
 function documentCard(route, { current, shown }) {
-  const draft = isWritable() && shown.version === current.version ? draftOf(current) : null;
+  const draft = isWritable(current.profile) && shown.version === current.version ? draftOf(current) : null;
   const keys = [...new Set([...Object.keys(shown.values), ...(draft?.keys() ?? [])])];
   const matching = keys.filter((key) => key.includes(route.filter ?? ''));
   return card('Properties',
@@ -168,6 +170,6 @@ function history({ current, versions }) {
     { title: 'Author', cell: (row) => row.author },
     { title: 'Reason', cell: (row) => row.reason },
     { title: 'Changed keys', cell: (row) => show('key', row.changedKeys) },
-    { title: 'Actions', role: 'actions', cell: ({ version }) => (version === current.version ? pill('good', 'Current') : isWritable() && rollBack(version)) },
+    { title: 'Actions', role: 'actions', cell: ({ version }) => (version === current.version ? pill('good', 'Current') : isWritable(profile) && rollBack(version)) },
   ], versions, (row) => row.version);
 }

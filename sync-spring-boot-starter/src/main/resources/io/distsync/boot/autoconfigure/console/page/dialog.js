@@ -89,6 +89,7 @@ export function confirm({ title, verb, isDestructive, content, submit, done }) {
       announce(...describeFailure(result), ` (${title})`);
     }
     dispatchEvent(new Event('changed'));
+    if (failure) element.scrollTo(0, element.scrollHeight); // On a phone, the failure is below the fields.
   };
   const text = (name, more) => h('input', { name, required: true, maxlength: MAX_TEXT_LENGTH, autocomplete: 'off', ...more });
   const actor = lastActor;

@@ -12,7 +12,7 @@ export function nodeFindings({ unreachableSince, health = {}, kinds }) {
   const sections = Object.entries(health).filter(([, { level }]) => level !== 'UP').map(([name, { level, details }]) => ({
     level: level === 'DOWN' ? 'bad' : 'warn',
     subject: `Health of this node: ${label(name).toLowerCase()}`,
-    text: `The health is ${level}.`,
+    text: `The health is ${level.toLowerCase()}.`,
     route: KIND_OF_SECTION.get(name) ?? (kinds.includes(name) ? { kind: name } : undefined),
     details,
   }));

@@ -6,6 +6,7 @@ const LABELS = new Map(Object.entries({
   bytes: 'Size', holderCount: 'Holders', waiterCount: 'Waiters', candidateCount: 'Candidates', instanceCount: 'Instances', upCount: 'Up',
   shardCount: 'Shards', memberCount: 'Members', nodeCount: 'Nodes', runCount: 'Runs', runningCount: 'Running', lagEvents: 'Events behind',
   local: 'On this node', changes: 'Latest changes', expected: 'Expected token or version',
+  'out-of-service': 'Take out of service', 'in-service': 'Put into service',
 }));
 
 let skew = 0;
@@ -44,7 +45,7 @@ export function duration(millis) {
 
 export function relativeTime(time) {
   const age = now() - new Date(time);
-  if (Math.abs(age) < 1_000) return 'now';
+  if (Math.abs(age) < 1_000) return 'just now';
   return age > 0 ? `${duration(age)} ago` : `in ${duration(-age)}`;
 }
 

@@ -21,7 +21,7 @@ export function frame({ route, screen, pollers, togglePause }) {
       searchBox(route),
       h('div.controls', {},
         freshness(pollers, isLate),
-        h('button', { id: 'pause', type: 'button', onclick: togglePause }, Poller.isPaused ? 'Resume updates' : 'Pause updates'))),
+        h('button', { id: 'pause', type: 'button', onclick: togglePause }, Poller.isPaused ? 'Resume' : 'Pause', h('span', {}, ' updates')))),
     h('aside', {}, navigation(route), identity()),
     h('main.stack', { tabindex: -1 },
       h('div.alerts', { role: 'alert' }, alerts(route, isLate)),
@@ -57,6 +57,7 @@ function freshness(pollers, isLate) {
   const age = Number.isFinite(oldest) && h('span.hint', {}, `${duration(Math.max(1_000, Date.now() - oldest))} old`);
   const state = () => {
     if (isLate || readings.some((reading) => reading.failure)) return pill('bad', 'Stale');
+    if (status.value?.unreachableSince) return pill('bad', 'No store');
     if (Poller.isPaused) return pill('warn', 'Paused');
     return readings.every((reading) => reading.time) ? pill('good', 'Live') : pill('idle', 'Reading');
   };

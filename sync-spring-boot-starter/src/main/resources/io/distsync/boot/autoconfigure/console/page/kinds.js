@@ -1,8 +1,8 @@
 // The presentation of the known kinds, in the order of the navigation. Any other kind gets the defaults of `kindOf`.
 //
 // `columns` names the details that a list shows. `picture(resource)` draws the page of one resource, and replaces the details in
-// `drawn`. `cells` overrides the cells of columns, and `rows` the rows of parts. `partActions` names the actions that belong to a
-// part even if its key is empty.
+// `drawn`. `cells` overrides the cells of columns, `facts` the details of the page, and `rows` the rows of parts. `partActions` names
+// the actions that belong to a part even if its key is empty.
 
 import { h } from './dom.js';
 import { label } from './format.js';
@@ -11,6 +11,7 @@ import { queue } from './queue.js';
 import { shardBar, shardMap } from './shards.js';
 import { runRow, timeline } from './timeline.js';
 import { show, verbatim } from './values.js';
+import { notice } from './widgets.js';
 
 const MAX_LISTED_HOLDERS = 3;
 
@@ -18,8 +19,9 @@ const holderNames = ({ holders = [], holderCount = holders.length }) => [
   show('owner', holders.slice(0, MAX_LISTED_HOLDERS).map((holder) => holder.owner)),
   holderCount > MAX_LISTED_HOLDERS && h('span.hint', {}, `and ${holderCount - MAX_LISTED_HOLDERS} more`),
 ];
+const withoutPermits = ({ permits, ...others }) => others;
 const versionsOf = ({ configVersions = {} }) =>
-  Object.entries(configVersions).map(([profile, version]) => h('div', {}, verbatim(profile), ` ${version}`));
+  Object.entries(configVersions).map(([profile, version]) => h('div', {}, verbatim(profile), `: ${version}`));
 
 const KINDS = new Map(Object.entries({
   nodes: {
@@ -36,20 +38,25 @@ const KINDS = new Map(Object.entries({
     about: 'The locks that have a holder or a waiter.',
     columns: ['holders', 'since', 'waiterCount'],
     cells: { holders: holderNames, since: ({ holders }) => show('since', holders?.[0]?.since) },
-    picture: ({ details }) => queue('Holds', details),
+    picture: ({ details }) => queue('Holding', details),
+    drawn: ['holderCount', 'waiterCount'],
+    rows: { holders: withoutPermits, waiters: withoutPermits },
   },
   semaphores: {
     about: 'The semaphores that have a holder or a waiter.',
     columns: ['holders', 'heldPermits', 'permits', 'waiterCount'],
     cells: { holders: holderNames },
-    picture: ({ details }) => queue('Holds', details),
+    picture: ({ details }) => queue('Holding', details),
+    drawn: ['holderCount', 'waiterCount'],
   },
   elections: {
     about: 'The elections that have a candidate.',
     columns: ['leader', 'since', 'candidateCount'],
     cells: { leader: ({ leader }) => show('owner', leader?.owner), since: ({ leader }) => show('since', leader?.since) },
     picture: ({ details: { leader, candidates, candidateCount } }) =>
-      queue('Leads', { holders: leader && [leader], waiters: candidates, waiterCount: candidateCount }),
+      queue('Leading', { holders: leader && [leader], waiters: candidates, waiterCount: candidateCount }),
+    drawn: ['candidateCount'],
+    facts: ({ leader, ...others }) => ({ ...leader, ...others }),
   },
   instances: {
     title: 'Services',
@@ -69,6 +76,7 @@ const KINDS = new Map(Object.entries({
     columns: ['state', 'schedule', 'lastOutcome', 'nextDue'],
     picture: timeline,
     rows: { runs: runRow },
+    facts: (job) => ({ ...job, shards: job.shards || null, overdueMillis: job.overdueMillis || null }),
   },
   projections: {
     about: 'The projections and event handlers.',
@@ -80,6 +88,8 @@ const KINDS = new Map(Object.entries({
   caches: {
     about: 'The caches. The statistics are those of this node.',
     columns: ['mode', 'nodeCount', 'size', 'memoryHits', 'storeHits', 'misses'],
+    picture: ({ details }) => details.local === false
+      && notice('idle', 'This node does not use the cache.', 'The console of a node that uses it shows the statistics of that node.'),
   },
   topics: {
     about: 'The topics of the store, with those of the recipes.',
@@ -94,7 +104,7 @@ const KINDS = new Map(Object.entries({
 }));
 
 export function kindOf(name) {
-  return { title: label(name), cells: {}, rows: {}, drawn: [], partActions: [], ...KINDS.get(name) };
+  return { title: label(name), cells: {}, rows: {}, facts: (details) => details, drawn: [], partActions: [], ...KINDS.get(name) };
 }
 
 /** Unknown kinds precede the audit trail. */

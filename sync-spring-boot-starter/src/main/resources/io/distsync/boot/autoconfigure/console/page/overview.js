@@ -56,6 +56,7 @@ function verdict(findings, checks) {
   const titles = (some) => some.map(({ title }) => title).join(', ');
   const checked = checks.reduce((sum, { listing }) => sum + (listing.failure ? 0 : listing.value?.items.length ?? 0), 0);
   const [level, headline] = [
+    status.value.unreachableSince && ['bad', 'The store is unreachable'],
     findings.length > 0 && [findings[0].level, count(findings.length, 'problem')],
     (failed.length > 0 || status.failure) && ['warn', 'The check is incomplete'],
     pending.length > 0 && ['idle', 'Checking…'],

@@ -16,8 +16,8 @@ export function queue(verb, { holders = [], holderCount = holders.length, waiter
       holders.slice(0, MAX_DRAWN).map((holder) => place('li.holder', verb, holder)),
       more(holderCount - MAX_DRAWN)),
     h('ol', { 'aria-label': 'Waiters' },
-      waiterCount === 0 && h('li.more', {}, 'Nobody waits'),
-      drawn.map((waiter, index) => place('li.waiter', `${index + 1}. Waits`, waiter)),
+      waiterCount === 0 && h('li.more', {}, 'Nobody is waiting'),
+      drawn.map((waiter, index) => place('li.waiter', `${index + 1}. Waiting`, waiter)),
       more(waiterCount - drawn.length))));
 }
 

@@ -1,6 +1,7 @@
 // One resource: its problems, picture, facts, parts and actions.
 
 import { actionButton } from './actions.js';
+import { mayOnlyRead } from './api.js';
 import { h } from './dom.js';
 import { label, number } from './format.js';
 import { kindOf } from './kinds.js';
@@ -8,7 +9,7 @@ import { status } from './node.js';
 import { idOfPart, partsOf } from './paging.js';
 import { href } from './route.js';
 import { facts, isRecord, show } from './values.js';
-import { card, empty, filterBox, heading, notice, pager, sentence, settingNotice, table, whenRead } from './widgets.js';
+import { card, empty, filterBox, heading, notice, pager, readOnlyNotice, sentence, settingNotice, table, whenRead } from './widgets.js';
 
 const STEP = { items: 50, requests: 8 };
 
@@ -50,6 +51,8 @@ function merge({ pages, items }) {
 function present(route, listing) {
   const kind = kindOf(route.kind);
   const resource = merge(listing.value);
+  const isRefused = resource.actions.length > 0 && mayOnlyRead(['syncadmin', route.kind]);
+  if (isRefused) resource.actions = [];
   const details = Object.entries(resource.details).filter(([key]) => !kind.drawn.includes(key));
   const isParts = ([key, value]) => key === 'items' || (Array.isArray(value) && value.some(isRecord));
   const offersByTarget = groupByTarget(resource.actions.filter((offer) => offer.target !== '' || kind.partActions.includes(offer.name)));
@@ -65,8 +68,9 @@ function present(route, listing) {
   return [
     heading(resource.name, null, resource.actions.filter((offer) => !placed.has(offer)).map((offer) => actionButton(route.kind, resource, offer))),
     resource.problems.map((text) => notice('bad', sentence(text))),
+    isRefused && readOnlyNotice(),
     !route.filter && kind.picture?.(resource, listing.time),
-    card('', facts(Object.fromEntries(details.filter((detail) => !isParts(detail))))),
+    card('', facts(kind.facts(Object.fromEntries(details.filter((detail) => !isParts(detail)))))),
     isLong && h('div.toolbar', {}, filterBox(route, 'Filter the rows')),
     parts,
     isLong && pager(listing),

@@ -47,7 +47,7 @@ export function show(key, value) {
   if (typeof value === 'boolean') return value ? 'Yes' : 'No';
   if (typeof value === 'number') {
     if (key.endsWith('Millis')) return duration(value);
-    return /bytes$/i.test(key) ? bytes(value) : number(value);
+    return /bytes$/i.test(key) ? h('span.amount', {}, bytes(value)) : number(value);
   }
   if (key === 'value') return stored(value);
   if (VERBATIM_KEY.test(key)) return value && verbatim(value);

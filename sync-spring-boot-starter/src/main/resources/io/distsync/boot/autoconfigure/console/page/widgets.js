@@ -20,6 +20,10 @@ export function settingNotice(title, property, ...more) {
   return notice('idle', title, 'Set ', h('code', {}, property), '. ', more);
 }
 
+export function readOnlyNotice() {
+  return notice('idle', 'Your account may only read here.', 'The security rules of the application would refuse a change.');
+}
+
 export function notExposed(endpoint, ...more) {
   return notice('warn', `The endpoint ${endpoint} is not exposed.`,
     `Add ${endpoint} to `, h('code', {}, 'management.endpoints.web.exposure.include'), '. ', more);
