@@ -250,8 +250,8 @@ class NativeImageMetadataTest {
     private static JsonNode metadata() {
         ObjectNode joined = JsonMapper.shared().createObjectNode();
         for (Path file : Repository.files(METADATA, "reachability-metadata.json")) {
-            if (!file.getParent().endsWith("sync-core-caffeine")
-                    && !file.getParent().endsWith("sync-core-topic-owners")) {
+            if (!file.endsWith("sync-core-caffeine/reachability-metadata.json")
+                    && !file.endsWith("sync-core-topic-owners/reachability-metadata.json")) {
                 JsonNode metadata = JsonMapper.shared().readTree(file);
                 for (String section : List.of("reflection", "resources")) {
                     metadata.path(section).forEach(joined.withArrayProperty(section)::add);
