@@ -70,6 +70,7 @@ const KINDS = new Map(Object.entries({
     cells: { members: shardBar },
     picture: shardMap,
     drawn: ['owners'],
+    rows: { members: ({ shardCount, ...member }) => ({ ...member, configuredShards: shardCount }) },
   },
   jobs: {
     about: 'The scheduled jobs of all namespaces.',

@@ -82,7 +82,7 @@ function findingRow({ level, kind, subject, text, route, details }) {
     h('div', {},
       route ? h('a.name', { href: href(route) }, subject) : h('strong', {}, subject),
       h('p', {}, sentence(text)),
-      details && facts(details)));
+      details && h('details', {}, h('summary.hint', {}, 'Details'), facts(details))));
 }
 
 function tile({ kind, title, listing: { value, failure } }) {
