@@ -5,7 +5,6 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.FeedState;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -79,7 +78,7 @@ final class CheckedBackend implements SyncBackend {
         if (check.hasPassed()) {
             return backend.follow(topic, after, scope, listener);
         }
-        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener), listener);
+        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener));
         held.awaitCheck();
         return held;
     }
@@ -123,18 +122,15 @@ final class CheckedBackend implements SyncBackend {
         backend.close();
     }
 
-    /** A subscription that is stale until the check has passed. Its monitor keeps the callbacks from overlapping. */
+    /** A subscription that opens when the check has passed. */
     private final class HeldSubscription implements Subscription {
 
         private final Supplier<Subscription> opener;
-        private final ChangeListener listener;
         private @Nullable Subscription opened;
-        private boolean stale;
         private boolean closed;
 
-        HeldSubscription(Supplier<Subscription> opener, ChangeListener listener) {
+        HeldSubscription(Supplier<Subscription> opener) {
             this.opener = opener;
-            this.listener = listener;
         }
 
         void awaitCheck() {
@@ -155,10 +151,6 @@ final class CheckedBackend implements SyncBackend {
                 return;
             }
             check.enqueueForRetry(this::awaitCheck);
-            if (!stale) {
-                stale = true;
-                listener.onState(FeedState.STALE);
-            }
         }
 
         @Override
