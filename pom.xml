@@ -31,6 +31,7 @@
   </developers>
 
   <modules>
+    <module>sync-bom</module>
     <module>sync-test-support</module>
     <module>sync-test-kafka</module>
     <module>sync-core</module>
@@ -46,6 +47,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
+    <!-- Makes the jars reproducible. `versions:set` updates it. -->
+    <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
 
     <spring-boot.version>4.1.1</spring-boot.version>
     <!-- Released on its own schedule: no 4.1.1 exists. -->
@@ -579,6 +582,59 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- With the profile `release`: signs the artifacts, and `deploy` uploads them to Maven Central for a manual release. -->
+      <id>central</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>central</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireActiveProfile>
+                      <profiles>release</profiles>
+                    </requireActiveProfile>
+                    <requireProperty>
+                      <property>project.url</property>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.scm.url</property>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <extensions>true</extensions>
+            <configuration>
+              <!-- This plugin ignores maven.deploy.skip. -->
+              <excludeArtifacts>sync-benchmarks,sync-sample-app,sync-test-kafka,sync-test-support</excludeArtifacts>
+            </configuration>
           </plugin>
         </plugins>
       </build>
