@@ -106,7 +106,7 @@ class DocumentationTest {
 
     private static List<Path> documents() {
         List<Path> documents = new ArrayList<>(Repository.files("docs", ".md"));
-        for (String name : List.of("README.md", "README.zh-CN.md", "CHANGELOG.md", "CONTRIBUTING.md")) {
+        for (String name : List.of("README.md", "README.zh-CN.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")) {
             documents.add(ROOT.resolve(name));
         }
         return documents;
