@@ -8,8 +8,6 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.admin.StaleActionException;
-import io.distsync.backend.Change;
-import io.distsync.backend.History;
 import io.distsync.internal.inventory.NamedTopics;
 import io.distsync.internal.inventory.Parts;
 import io.distsync.internal.inventory.TopicContents;
@@ -17,7 +15,6 @@ import io.distsync.internal.inventory.TopicContents.Item;
 import io.distsync.internal.lease.LeaseIds;
 import io.distsync.internal.text.TokenFormat;
 import io.distsync.lease.FencingToken;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,14 +32,12 @@ final class InstanceInventory implements ResourceKind {
     private static final String IN_SERVICE = "in-service";
 
     private static final String OUT_OF_SERVICE_WARNING =
-            "The instance keeps running, but callers stop choosing it. A restart of the "
+            "The instance keeps running, but callers stop choosing it. It also keeps its shards, so calls that are routed to their owner fail. "
+                    + "A restart of the "
                     + "instance puts it back in service. Callers that run an earlier release of distsync choose it again after it has "
                     + "changed its status or registered again.";
 
     private static final String IN_SERVICE_WARNING = "Callers choose the instance again whenever it is UP.";
-
-    /** The number of requests that are enough to reach the end of a log with the default retention. */
-    private static final int MAX_LOG_READS = 4;
 
     private record Stored(StoredInstance value, Version version) {}
 
@@ -114,7 +109,7 @@ final class InstanceInventory implements ResourceKind {
         shown.forEach(each -> resource.offer(offer(each)));
         if (registered > 0 && available == 0) {
             resource.problem("No instance is up with a positive weight.");
-        } else if (registered == 0 && endsWithExpiry(topic)) {
+        } else if (registered == 0 && topics.endsWithExpiry(topic)) {
             resource.problem("No instance is up. The lease of the last instance has expired.");
         }
         return Optional.of(resource.build());
@@ -176,25 +171,6 @@ final class InstanceInventory implements ResourceKind {
         return listed.mark() == null
                 ? new Resource.Offer(OUT_OF_SERVICE, listed.id(), listed.token(), OUT_OF_SERVICE_WARNING)
                 : new Resource.Offer(IN_SERVICE, listed.id(), listed.token(), IN_SERVICE_WARNING);
-    }
-
-    /** Tells a crashed service from one that was shut down. The topic of a retired service stays, and is no problem. */
-    private boolean endsWithExpiry(TopicContents<StoredInstance> topic) {
-        Version position = Version.ABSENT;
-        for (int i = 0; i < MAX_LOG_READS; i++) {
-            History history = topics.store().history(topics.topicName(topic.id()), position, Limits.MAX_PAGE);
-            if (history instanceof History.Gone gone) {
-                position = gone.oldest();
-            } else if (history instanceof History.Changes page
-                    && !page.changes().isEmpty()) {
-                Change last = page.changes().get(page.changes().size() - 1);
-                if (last.version().equals(page.head())) {
-                    return last.cause() == Change.Cause.EXPIRED;
-                }
-                position = last.version();
-            }
-        }
-        return false;
     }
 
     @Override

@@ -45,7 +45,7 @@ final class ShardInventory implements ResourceKind {
         return describe(topics.read(id), false);
     }
 
-    private static Optional<Resource> describe(TopicContents<StoredGroupEntry> topic, boolean summary) {
+    private Optional<Resource> describe(TopicContents<StoredGroupEntry> topic, boolean summary) {
         if (topic.items().isEmpty()) {
             return Optional.empty();
         }
@@ -65,7 +65,11 @@ final class ShardInventory implements ResourceKind {
                 .detail("memberCount", members.size())
                 .detail("members", summary ? Parts.summary().select(described, member -> "") : described)
                 .detail("owners", summary ? null : owners);
-        addProblems(resource, group, unowned);
+        if (!members.isEmpty()) {
+            addProblems(resource, group, unowned);
+        } else if (unowned > 0 && topics.endsWithExpiry(topic)) {
+            resource.problem(noOwner(unowned, owners.size()) + ", because the lease of the last member has expired.");
+        }
         return Optional.of(resource.build());
     }
 
@@ -88,11 +92,14 @@ final class ShardInventory implements ResourceKind {
                 "maxShards", member.maxShards());
     }
 
+    private static String noOwner(int unowned, int count) {
+        return unowned + " of " + count + " shards " + (unowned == 1 ? "has" : "have") + " no owner";
+    }
+
     private static void addProblems(Resource.Builder resource, GroupState group, int unowned) {
         int count = group.assignment().count();
         if (unowned > 0) {
-            resource.problem(unowned + " of " + count + " shards " + (unowned == 1 ? "has" : "have") + " no owner"
-                    + (group.members().isEmpty() ? ", because the group has no members." : "."));
+            resource.problem(noOwner(unowned, count) + ".");
         }
         List<Integer> otherCounts = group.members().values().stream()
                 .filter(member -> member.requestsShards() && member.count() != count)

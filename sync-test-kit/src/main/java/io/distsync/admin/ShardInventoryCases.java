@@ -2,6 +2,7 @@ package io.distsync.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.ServiceFixture.Capability;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -49,5 +50,35 @@ abstract class ShardInventoryCases extends CoordinationTestBase {
         eventually()
                 .untilAsserted(() ->
                         assertThat(find().problems()).singleElement().asString().contains("has 5 shards", "[7]"));
+    }
+
+    @Test
+    @DisplayName("O21: a group whose last member has left is no problem")
+    void retiredGroup() {
+        ShardGroup group = join(new Node(nodes), 4, 4);
+        eventually().until(() -> group.owned().size() == 4);
+
+        group.close();
+
+        eventually().until(() -> detail("memberCount").equals(0));
+        assertThat(find().problems()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("O21: a group whose last member has crashed is a problem")
+    void crashedGroup() {
+        nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
+        Node node = new Node(nodes);
+        ShardGroup group = join(node, 4, 4);
+        eventually().until(() -> group.owned().size() == 4);
+
+        node.cut();
+        nodes.advance(Duration.ofMinutes(1));
+
+        eventually()
+                .untilAsserted(() -> assertThat(find().problems())
+                        .containsExactly(
+                                "4 of 4 shards have no owner, because the lease of the last member has expired."));
+        node.heal();
     }
 }

@@ -9,7 +9,9 @@ import io.distsync.admin.Resource;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.admin.StaleActionException;
+import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
+import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
@@ -33,6 +35,9 @@ import java.util.stream.IntStream;
  * @param <V> the type of the entries
  */
 public final class NamedTopics<V> {
+
+    /** The number of requests that are enough to reach the end of a log with the default retention. */
+    private static final int MAX_LOG_READS = 4;
 
     private final SyncService service;
     private final StoreAccess store;
@@ -101,6 +106,25 @@ public final class NamedTopics<V> {
             entries.addAll(page.entries());
         }
         return TopicContents.decode(topic.substring(prefix.length()), first.head(), entries, format.get());
+    }
+
+    /** Returns whether the latest change is an expiry, which tells a crash of the last participant from its shutdown. */
+    public boolean endsWithExpiry(TopicContents<V> topic) {
+        Version position = Version.ABSENT;
+        for (int i = 0; i < MAX_LOG_READS; i++) {
+            History history = store.history(topicName(topic.id()), position, Limits.MAX_PAGE);
+            if (history instanceof History.Gone gone) {
+                position = gone.oldest();
+            } else if (history instanceof History.Changes page
+                    && !page.changes().isEmpty()) {
+                Change last = page.changes().get(page.changes().size() - 1);
+                if (last.version().equals(page.head())) {
+                    return last.cause() == Change.Cause.EXPIRED;
+                }
+                position = last.version();
+            }
+        }
+        return false;
     }
 
     /**

@@ -121,7 +121,7 @@ record LogFiles(Path storage) {
     /** Returns the position of the last segment that starts at or before the first entry after the snapshot. */
     private int firstNeeded(List<LogSegment> segments, long snapshotIndex) throws IOException {
         if (segments.isEmpty() && Files.exists(storage.resolve(REQUIRED))) {
-            throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
+            throw MemberDirectory.logMissing();
         }
         int covered = (int) segments.stream()
                 .filter(segment -> segment.firstIndex() <= snapshotIndex + 1)

@@ -25,6 +25,8 @@ final class MemberDirectory implements AutoCloseable {
     static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
 
     private static final String IDENTITY = "identity";
+    private static final String REMEDY =
+            "put it back if you have moved it. Otherwise, start the member with an empty directory if the other voters have a majority, or restore a backup; keep these files, which may be the last copy";
     private static final String LOCK = "lock";
     private static final int FORMAT = 1;
 
@@ -93,7 +95,7 @@ final class MemberDirectory implements AutoCloseable {
         Path file = directory.resolve(IDENTITY);
         if (Files.notExists(file)) {
             if (!DurableFiles.list(directory.resolve(RATIS)).isEmpty()) {
-                throw new IOException("the file '" + IDENTITY + "' is missing; restore it, or empty the directory");
+                throw new IOException("the file '" + IDENTITY + "' is missing; " + REMEDY);
             }
             return null;
         }
@@ -179,8 +181,12 @@ final class MemberDirectory implements AutoCloseable {
 
     static void checkLogExists(Path storage) throws IOException {
         if (!Files.isDirectory(storage.resolve(LOG))) {
-            throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
+            throw logMissing();
         }
+    }
+
+    static IOException logMissing() {
+        return new IOException("the Raft log is missing; " + REMEDY);
     }
 
     /** Copies the files into a new member directory inside this one, and returns that directory. */
