@@ -83,7 +83,7 @@ abstract class CoordinationTestBase extends RecipeConformance {
                 .stream().<Object>map(part -> ((Map<?, ?>) part).get(field)).toList();
     }
 
-    /** Returns the resources of all pages. */
+    /** Returns the resources of all pages, except the truncated names of other tests, which match every filter. */
     List<Resource> list(ResourceQuery query) {
         List<Resource> all = new ArrayList<>();
         String cursor = null;
@@ -92,6 +92,8 @@ abstract class CoordinationTestBase extends RecipeConformance {
             all.addAll(page.resources());
             cursor = page.next();
         } while (cursor != null);
+        all.removeIf(resource ->
+                resource.name().matches("(?s).*\\.{3}.{8}") && !resource.name().contains(name));
         return all;
     }
 

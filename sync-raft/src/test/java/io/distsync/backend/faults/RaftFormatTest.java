@@ -91,7 +91,7 @@ class RaftFormatTest {
                 }
                 return cluster.awaitLeader().equals("a");
             });
-            assertBacksUpButDoesNotRestore(upgraded);
+            assertBacksUpButDoesNotRestore(upgraded, "new-leader.backup");
 
             eventually("b leads").until(() -> {
                 if (cluster.awaitLeader().equals("a")) {
@@ -99,7 +99,7 @@ class RaftFormatTest {
                 }
                 return "b".equals(upgraded.status().leader());
             });
-            assertBacksUpButDoesNotRestore(upgraded);
+            assertBacksUpButDoesNotRestore(upgraded, "old-leader.backup");
             eventually("the earlier release keeps its role")
                     .untilAsserted(() -> assertThatThrownBy(() -> upgraded.transferLeadership("a"))
                             .isInstanceOf(NotAppliedException.class)
@@ -110,9 +110,9 @@ class RaftFormatTest {
         }
     }
 
-    private void assertBacksUpButDoesNotRestore(MemberOperations member) {
+    private void assertBacksUpButDoesNotRestore(MemberOperations member, String file) {
         eventually("both members are listed").until(member::memberStates, List.of("up", "outdated")::equals);
-        assertThat(member.backUp(directory.resolve("backup").toString())).isEqualTo(1);
+        assertThat(member.backUp(directory.resolve(file).toString())).isEqualTo(1);
         eventually("the restore is refused")
                 .untilAsserted(() -> assertThatThrownBy(() -> member.raiseEpoch(1))
                         .isInstanceOf(NotAppliedException.class)

@@ -18,6 +18,7 @@ import io.distsync.backup.BackupSummary;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -120,10 +120,10 @@ class RaftExportTest {
     @DisplayName("A19: an export has the time of the member's last write, and never replaces a file")
     void exportHasTheTimeOfTheLastWrite() throws IOException {
         try (TestCluster cluster = new TestCluster("a").startAll()) {
-            Instant beforeTheWrite = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+            Instant beforeTheWrite = TimeSource.system().instant();
             put(cluster.member("a"), "key", "1");
             crashAfterLastProposal(cluster);
-            Instant stopped = Instant.now();
+            Instant stopped = TimeSource.system().instant();
 
             BackupSummary summary = RaftSyncBackend.exportOffline(cluster.directory("a"), file());
 
