@@ -5,6 +5,7 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.FeedState;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -78,7 +79,7 @@ final class CheckedBackend implements SyncBackend {
         if (check.hasPassed()) {
             return backend.follow(topic, after, scope, listener);
         }
-        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener));
+        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener), listener);
         held.awaitCheck();
         return held;
     }
@@ -122,15 +123,18 @@ final class CheckedBackend implements SyncBackend {
         backend.close();
     }
 
-    /** A subscription that opens when the check has passed. */
+    /** A subscription that opens when the check has passed. Its monitor keeps the callbacks from overlapping. */
     private final class HeldSubscription implements Subscription {
 
         private final Supplier<Subscription> opener;
+        private final ChangeListener listener;
         private @Nullable Subscription opened;
+        private boolean stale;
         private boolean closed;
 
-        HeldSubscription(Supplier<Subscription> opener) {
+        HeldSubscription(Supplier<Subscription> opener, ChangeListener listener) {
             this.opener = opener;
+            this.listener = listener;
         }
 
         void awaitCheck() {
@@ -151,6 +155,11 @@ final class CheckedBackend implements SyncBackend {
                 return;
             }
             check.enqueueForRetry(this::awaitCheck);
+            // Without a majority, a Raft member's views are stale. Those of other modes resync until the first connection.
+            if (!stale && backend.info().name().equals("raft")) {
+                stale = true;
+                listener.onState(FeedState.STALE);
+            }
         }
 
         @Override
