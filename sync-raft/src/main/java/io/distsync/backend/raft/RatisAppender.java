@@ -2,13 +2,18 @@ package io.distsync.backend.raft;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.TimeoutExecutor;
@@ -59,13 +64,39 @@ final class RatisAppender extends GrpcLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
         try {
-            return super.newAppendEntriesRequest(callId, heartbeat);
+            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+            return request == null || heartbeat || request.getEntriesCount() > 0
+                    ? request
+                    : repeatLastEntryIfUnacknowledged(callId).orElse(request);
         } catch (RaftLogIOException e) {
             if (getFollower().getNextIndex() < getRaftLog().getStartIndex()) {
                 return null;
             }
             throw e;
         }
+    }
+
+    /**
+     * Returns a batch that replaces a heartbeat if the reply to the last entry was lost. Ratis would wait for the reply to a
+     * later entry, because a heartbeat acknowledges nothing. A new leader accepts no writes until its first entry is
+     * committed, so it would keep its role without ever serving.
+     */
+    private Optional<AppendEntriesRequestProto> repeatLastEntryIfUnacknowledged(long callId) throws RaftLogIOException {
+        long last = getRaftLog().getNextIndex() - 1;
+        boolean lost = !hasPendingDataRequests()
+                && getFollower().getNextIndex() == last + 1
+                && getFollower().getMatchIndex() < last;
+        if (!lost || last <= getRaftLog().getLastCommittedIndex()) { // a follower refuses a committed entry
+            return Optional.empty();
+        }
+        TermIndex previous = getPrevious(last);
+        LogEntryProto entry = getRaftLog().get(last);
+        // A purge may have removed either. Without the previous entry, the follower would not compare the logs.
+        if (entry == null || (previous == null && last > RaftLog.LEAST_VALID_LOG_INDEX)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                getLeaderState().newAppendEntriesRequestProto(getFollower(), List.of(entry), previous, callId));
     }
 
     /**
