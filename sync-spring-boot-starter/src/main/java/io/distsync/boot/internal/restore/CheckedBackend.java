@@ -155,7 +155,7 @@ final class CheckedBackend implements SyncBackend {
                 return;
             }
             check.enqueueForRetry(this::awaitCheck);
-            // Without a majority, a Raft member's views are stale. Those of other modes resync until the first connection.
+            // Raft views are stale without a majority. Other modes resync until their first connection.
             if (!stale && backend.info().name().equals("raft")) {
                 stale = true;
                 listener.onState(FeedState.STALE);
