@@ -40,16 +40,20 @@ final class HeaderEncoding {
                 .collect(Collectors.joining("&"));
     }
 
+    /** {@link URLEncoder} replaces an unpaired surrogate with a question mark, and on JDK 25 it can drop one. */
     private static String encoded(String text) {
-        String encoded = URLEncoder.encode(text, StandardCharsets.UTF_8);
-        return encoded.contains("%3F") // the encoder replaces an unpaired surrogate with a question mark
+        return text.codePoints().anyMatch(HeaderEncoding::isUnpaired)
                 ? text.codePoints().mapToObj(HeaderEncoding::encoded).collect(Collectors.joining())
-                : encoded;
+                : URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private static boolean isUnpaired(int codePoint) {
+        return Character.getType(codePoint) == Character.SURROGATE;
     }
 
     private static String encoded(int codePoint) {
         String text = Character.toString(codePoint);
-        return Character.getType(codePoint) == Character.SURROGATE
+        return isUnpaired(codePoint)
                 ? ESCAPES.formatHex(KeyEncoding.encode(text))
                 : URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
