@@ -4,12 +4,14 @@ import io.distsync.benchmarks.cache.CacheComparisons;
 import io.distsync.benchmarks.config.ConfigComparisons;
 import io.distsync.benchmarks.event.EventComparisons;
 import io.distsync.benchmarks.lock.LockComparisons;
+import io.distsync.benchmarks.page.FiguresPage;
 import io.distsync.benchmarks.postgres.PostgresComparisons;
 import io.distsync.benchmarks.raft.RaftComparisons;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.shard.ShardComparisons;
 import io.distsync.benchmarks.state.StateComparisons;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +29,8 @@ public final class Benchmarks {
         System.exit(run(all(), List.of(arguments), out, System.err));
     }
 
-    static List<Comparison> all() {
+    /** Returns every comparison. */
+    public static List<Comparison> all() {
         return Stream.of(
                         StateComparisons.all(),
                         LockComparisons.all(),
@@ -46,6 +49,9 @@ public final class Benchmarks {
             available.forEach(out::println);
             return 0;
         }
+        if (arguments.equals(List.of("page")) || arguments.equals(List.of("page", "--resume"))) {
+            return writePage(arguments.size() == 2, out, err);
+        }
         CommandLine command;
         try {
             command = CommandLine.parse(available, arguments);
@@ -54,6 +60,16 @@ public final class Benchmarks {
             return 2;
         }
         return compare(command, out, err);
+    }
+
+    private static int writePage(boolean resume, PrintStream out, PrintStream err) {
+        try {
+            FiguresPage.write(resume, out);
+            return 0;
+        } catch (IOException | RuntimeException e) {
+            e.printStackTrace(err);
+            return 1;
+        }
     }
 
     /** A failed comparison gets no row. The later comparisons still run. */

@@ -12,7 +12,8 @@ import org.springframework.util.PatternMatchUtils;
 record CommandLine(List<Comparison> comparisons, Rounds rounds) {
 
     static final String USAGE = """
-            Usage: list                 prints the comparisons and their contenders
+            Usage: page [--resume]        measures the figures of the manual and writes them into it
+                   list                   prints the comparisons and their contenders
                    [NAME...] [OPTION...]  runs the named comparisons, or all of them
               NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)

@@ -1,5 +1,6 @@
 package io.distsync.benchmarks.cache;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Contender;
@@ -20,10 +21,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
-/** The comparisons of the near cache. {@link CacheHits} measures its hits with JMH. */
+/** The comparisons of the near cache. {@link CacheHits} measures further kinds of hits with JMH. */
 public final class CacheComparisons {
 
     private static final int KEYS = 1_000;
@@ -38,6 +40,13 @@ public final class CacheComparisons {
     public static List<Comparison> all() {
         return List.of(
                 new Comparison(
+                        "cache-hit",
+                        "1 thread reads from memory",
+                        Metric.RATE,
+                        List.of(
+                                new Contender("distsync", CacheComparisons::nearCacheHits),
+                                new Contender("Caffeine", fixture -> caffeineHits()))),
+                new Comparison(
                         "cache",
                         "2 nodes × 4 threads, `@Cacheable` with 1 % evictions",
                         Metric.RATE,
@@ -51,6 +60,28 @@ public final class CacheComparisons {
                         List.of(
                                 new Contender("distsync", CacheComparisons::nearCachePuts),
                                 new Contender("script", CacheComparisons::scriptPuts))));
+    }
+
+    private static Trial nearCacheHits(Fixture fixture) {
+        SyncCache<String, String> cache = new CacheNodes(fixture).nearCache(CacheNodes.OPTIONS);
+        return hits(cache::put, cache::getIfPresent);
+    }
+
+    /** Has the size and the time to live of the near cache. */
+    private static Trial caffeineHits() {
+        var cache = Caffeine.newBuilder()
+                .maximumSize(CacheNodes.OPTIONS.maximumSize())
+                .expireAfterWrite(CacheNodes.OPTIONS.timeToLive())
+                .<String, String>build();
+        return hits(cache::put, cache::getIfPresent);
+    }
+
+    private static Trial hits(BiConsumer<String, String> put, Function<String, @Nullable String> get) {
+        String[] keys = IntStream.range(0, KEYS).mapToObj(i -> "item:" + i).toArray(String[]::new);
+        Stream.of(keys).forEach(key -> put.accept(key, CacheNodes.VALUE));
+        Runnable reader = () -> Checks.require(
+                "the read is a hit", get.apply(keys[ThreadLocalRandom.current().nextInt(KEYS)]) != null);
+        return Trial.ofRate(List.of(reader), reads -> {});
     }
 
     private static Trial nearCacheCalls(Fixture fixture) {

@@ -42,9 +42,10 @@ public final class PostgresComparisons {
         return Stream.of(
                 updates("hot-key", "50 threads update a state", store -> StateWorkloads.updates(store, 1, 50)),
                 updates("single-thread", "1 thread updates a state", store -> StateWorkloads.updates(store, 1, 1)),
-                updates("topics", "16 threads update 16 states", store -> StateWorkloads.separateUpdates(store, 16)),
+                updates("topics", "8 threads update 8 states", store -> StateWorkloads.separateUpdates(store, 8)),
                 events(),
-                lock(),
+                lock("lock", "1 thread locks and unlocks", 1),
+                lock("lock-contended", "50 threads, one lock", 50).withFirstPeers(1), // ShedLock cannot wait
                 listener(),
                 transaction());
     }
@@ -68,13 +69,14 @@ public final class PostgresComparisons {
                 contender("INSERT", workload.compose(InsertJournal::open)));
     }
 
-    private Comparison lock() {
-        Function<SharedLock, Trial> workload = lock -> LockComparisons.trial(List.of(lock), 1);
+    private Comparison lock(String name, String description, int threads) {
+        Function<SharedLock, Trial> workload = lock -> LockComparisons.trial(List.of(lock), threads);
         return comparison(
-                "lock",
-                "1 thread locks and unlocks",
+                name,
+                description,
                 Metric.RATE,
                 distsync(database -> workload.apply(ServiceLock.on(database.fixture(), database.backend()))),
+                contender("advisory lock", workload.compose(AdvisoryLock::open)),
                 contender("ShedLock", workload.compose(ShedLockRow::open)));
     }
 

@@ -1,12 +1,11 @@
 package io.distsync.benchmarks.raft;
 
-import io.distsync.benchmarks.state.AppState;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -18,28 +17,27 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
-import tools.jackson.databind.json.JsonMapper;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
- * A client of etcd's native gRPC API for one counter. It uses the same gRPC library as Raft mode. The field numbers are
- * those of etcd's {@code rpc.proto} and {@code kv.proto}.
+ * A client of etcd's native gRPC API. It uses the same gRPC library as Raft mode. The field numbers are those of etcd's
+ * {@code rpc.proto}, {@code kv.proto} and {@code v3lock.proto}. Thread-safe.
  */
 final class EtcdClient implements AutoCloseable {
 
-    /* Threads. All threads share the channel and the latest known state. */
+    static final MethodDescriptor<Empty, Empty> RANGE = method("etcdserverpb.KV/Range");
+    static final MethodDescriptor<Empty, Empty> PUT = method("etcdserverpb.KV/Put");
+    static final MethodDescriptor<Empty, Empty> TXN = method("etcdserverpb.KV/Txn");
+    static final MethodDescriptor<Empty, Empty> GRANT = method("etcdserverpb.Lease/LeaseGrant");
+    static final MethodDescriptor<Empty, Empty> LOCK = method("v3lockpb.Lock/Lock");
+    static final MethodDescriptor<Empty, Empty> UNLOCK = method("v3lockpb.Lock/Unlock");
 
-    private static final MethodDescriptor<Empty, Empty> RANGE = method("etcdserverpb.KV/Range");
-    private static final MethodDescriptor<Empty, Empty> TXN = method("etcdserverpb.KV/Txn");
     private static final MethodDescriptor<Empty, Empty> STATUS = method("etcdserverpb.Maintenance/Status");
-    private static final Message KEY = Message.EMPTY.with(1, "app_state");
-    private static final int COMPARE_MOD_REVISION = 2;
-
-    private record State(long revision, AppState value) {
-        static final State ABSENT = new State(0, new AppState());
-    }
+    private static final MethodDescriptor<Empty, Empty> WATCH = method("etcdserverpb.Watch/Watch").toBuilder()
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .build();
 
     private final ManagedChannel channel;
-    private final AtomicReference<State> latest = new AtomicReference<>(State.ABSENT);
 
     EtcdClient(int port) {
         channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -48,36 +46,35 @@ final class EtcdClient implements AutoCloseable {
                 .build();
     }
 
-    /**
-     * Increments the counter in a transaction loop. Each attempt takes one round trip: it starts from the latest state
-     * that any thread has seen, and a failed transaction returns the current state.
-     */
-    void increment() {
-        boolean succeeded;
-        do {
-            State before = Objects.requireNonNull(latest.get());
-            AppState next = before.value().incremented();
-            Message reply = call(TXN, putOrGet(before.revision(), next));
-            succeeded = reply.number(2) == 1;
-            State after = succeeded
-                    ? new State(reply.child(1).number(3), next)
-                    : state(reply.child(3).child(1));
-            latest.updateAndGet(known -> known.revision() < after.revision() ? after : known);
-        } while (!succeeded);
+    /** Counts the keys that begin with the name and a slash. */
+    long countBelow(String name) {
+        return call(RANGE, Message.EMPTY.with(1, name + "/").with(2, name + "0").with(9, 1))
+                .number(4);
     }
 
-    private static Message putOrGet(long expectedRevision, AppState value) {
-        Message compare = Message.EMPTY
-                .with(2, COMPARE_MOD_REVISION)
-                .with(3, KEY.bytes(1))
-                .with(6, expectedRevision);
-        Message put = Message.EMPTY.with(2, KEY.with(2, JsonMapper.shared().writeValueAsString(value)));
-        Message get = Message.EMPTY.with(1, KEY);
-        return Message.EMPTY.with(1, compare).with(2, put).with(3, get);
-    }
+    /** Passes the first event of each response to the listener. Returns when the watch exists. */
+    void watch(Message key, Consumer<Message> listener) {
+        CompletableFuture<Boolean> created = new CompletableFuture<>();
+        StreamObserver<Empty> responses = new StreamObserver<>() {
+            @Override
+            public void onNext(Empty response) {
+                if (!created.complete(true)) {
+                    listener.accept(new Message(response.getUnknownFields()).child(11));
+                }
+            }
 
-    long counter() {
-        return state(call(RANGE, KEY)).value().counter();
+            /** After a later failure, the writer reports the missing change. */
+            @Override
+            public void onError(Throwable failure) {
+                created.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(WATCH, CallOptions.DEFAULT), responses)
+                .onNext(Message.EMPTY.with(1, key).envelope());
+        created.join();
     }
 
     boolean isConnectedToLeader() {
@@ -87,19 +84,9 @@ final class EtcdClient implements AutoCloseable {
         return member == leader;
     }
 
-    private static State state(Message range) {
-        Message entry = range.child(2);
-        long revision = entry.number(3);
-        return revision == 0
-                ? State.ABSENT
-                : new State(
-                        revision, JsonMapper.shared().readValue(entry.bytes(5).toByteArray(), AppState.class));
-    }
-
-    private Message call(MethodDescriptor<Empty, Empty> method, Message request) {
+    Message call(MethodDescriptor<Empty, Empty> method, Message request) {
         CallOptions options = CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(60, TimeUnit.SECONDS);
-        Empty envelope = Empty.newBuilder().setUnknownFields(request.fields()).build();
-        return new Message(ClientCalls.blockingUnaryCall(channel, method, options, envelope)
+        return new Message(ClientCalls.blockingUnaryCall(channel, method, options, request.envelope())
                 .getUnknownFields());
     }
 
@@ -117,7 +104,7 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /** A protobuf message whose fields are addressed by number. */
-    private record Message(UnknownFieldSet fields) {
+    record Message(UnknownFieldSet fields) {
 
         static final Message EMPTY = new Message(UnknownFieldSet.getDefaultInstance());
 
@@ -139,6 +126,10 @@ final class EtcdClient implements AutoCloseable {
 
         private Message with(int field, Field.Builder value) {
             return new Message(fields.toBuilder().addField(field, value.build()).build());
+        }
+
+        Empty envelope() {
+            return Empty.newBuilder().setUnknownFields(fields).build();
         }
 
         long number(int field) {

@@ -1,19 +1,22 @@
 package io.distsync.benchmarks.raft;
 
+import io.distsync.benchmarks.event.Journal;
+import io.distsync.benchmarks.lock.SharedLock;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
-import io.distsync.benchmarks.runner.Trial;
+import io.distsync.benchmarks.state.Store;
 import io.distsync.testsupport.net.Ports;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three processes of the {@code etcd} on the PATH, with the default settings. The client calls the leader directly. */
+/** Three processes of the {@code etcd} on the PATH, with the default settings. */
 final class EtcdCluster {
 
     private final List<EtcdClient> clients = new ArrayList<>();
@@ -47,16 +50,29 @@ final class EtcdCluster {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "etcd")));
     }
 
-    /** Returns a trial in which the threads increment one state. */
-    Trial updates(int threads) {
+    /** The first node calls the leader, and later nodes call a follower. */
+    Store store() {
+        AtomicBoolean first = new AtomicBoolean(true);
+        return () -> {
+            EtcdClient client = client(first.getAndSet(false));
+            return topic -> new EtcdState(client, topic);
+        };
+    }
+
+    SharedLock lock() {
+        return new EtcdLock(client(true));
+    }
+
+    Journal journal() {
+        return new EtcdJournal(client(true), new AtomicLong());
+    }
+
+    private EtcdClient client(boolean leader) {
         Checks.eventually("etcd has a leader", () -> clients.stream().anyMatch(EtcdClient::isConnectedToLeader));
-        EtcdClient leader = clients.stream()
-                .filter(EtcdClient::isConnectedToLeader)
+        return clients.stream()
+                .filter(client -> client.isConnectedToLeader() == leader)
                 .findAny()
                 .orElseThrow();
-        return Trial.ofRate(
-                Collections.nCopies(threads, leader::increment),
-                updates -> Checks.requireEqual("counter", leader.counter(), updates));
     }
 
     /** A shutdown hook ends the process if the run is interrupted. */

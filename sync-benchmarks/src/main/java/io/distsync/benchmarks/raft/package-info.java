@@ -1,4 +1,4 @@
-/** Compares Raft mode with etcd and Hazelcast. Each system runs as three processes on loopback. */
+/** Compares Raft mode with etcd. Each system has three members on loopback. */
 @NullMarked
 package io.distsync.benchmarks.raft;
 

@@ -37,6 +37,14 @@ public final class Checks {
         }
     }
 
+    /** Lets the given time pass. */
+    public static void pause(Duration duration) {
+        var unused = unchecked(() -> {
+            TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+            return duration;
+        });
+    }
+
     /** Returns the result of the call, and fails if the call throws an exception. */
     public static <T> T unchecked(Callable<T> call) {
         try {

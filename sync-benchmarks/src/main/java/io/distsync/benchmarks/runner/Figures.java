@@ -29,10 +29,7 @@ public record Figures(Comparison comparison, List<List<Double>> values) {
         if (!metric.hasSpeedUp()) {
             return comparison.contenders().get(index).name() + " " + metric.summary(peer);
         }
-        // The figures of one round share the state of the machine, so each round has its own ratio.
-        Spread speedUp = Spread.of(IntStream.range(0, peer.size())
-                .mapToObj(round -> metric.speedUp(values.get(0).get(round), peer.get(round)))
-                .toList());
+        Spread speedUp = metric.speedUps(values.get(0), peer);
         return "%s %s: **%s** %s"
                 .formatted(
                         comparison.contenders().get(index).name(),

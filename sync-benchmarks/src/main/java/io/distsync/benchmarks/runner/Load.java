@@ -31,10 +31,7 @@ public record Load(long count, long nanos) {
                     .toList();
             long start = System.nanoTime();
             started.countDown();
-            Checks.unchecked(() -> {
-                Thread.sleep(duration.toMillis());
-                return true;
-            });
+            Checks.pause(duration);
             stopped.set(true);
             long count = counts.stream()
                     .mapToLong(future -> Checks.unchecked(future::get))

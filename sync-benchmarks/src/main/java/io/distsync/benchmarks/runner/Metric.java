@@ -2,6 +2,7 @@ package io.distsync.benchmarks.runner;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The kind of figure that a comparison measures. */
 public enum Metric {
@@ -48,9 +49,15 @@ public enum Metric {
         return figures.stream().sorted().toList().get((figures.size() * 99 - 1) / 100);
     }
 
-    /** Returns how many times as fast distsync is as the peer. */
-    double speedUp(double distsync, double peer) {
-        return this == RATE ? distsync / peer : peer / distsync;
+    /**
+     * Returns how many times as fast distsync is as the peer. The figures of one round share the state of the machine, so each
+     * round has its own ratio.
+     */
+    Spread speedUps(List<Double> distsync, List<Double> peer) {
+        return Spread.of(IntStream.range(0, peer.size())
+                .mapToObj(round -> distsync.get(round) / peer.get(round))
+                .map(ratio -> this == RATE ? ratio : 1 / ratio)
+                .toList());
     }
 
     /** Formats the median with its unit. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Runs the contenders of a comparison in this JVM. Each contender has one turn in each round. Every second round
@@ -21,24 +22,40 @@ public record Rounds(int warmUp, int measured, Duration turn) {
      * @throws IllegalStateException if a contender fails or has a wrong result; the message names the contender
      */
     public Figures run(Comparison comparison) {
+        return new Figures(comparison, run(comparison, turn, warmUp, round -> round < warmUp + measured));
+    }
+
+    /** Runs rounds for the given time, and keeps the figures of all of them. */
+    public static Timeline timeline(Comparison comparison, Duration turn, Duration length) {
+        List<Long> starts = new ArrayList<>();
+        List<List<Double>> values = run(comparison, turn, 0, round -> {
+            long now = System.nanoTime();
+            return (round == 0 || now - starts.get(0) < length.toNanos()) && starts.add(now);
+        });
+        return new Timeline(
+                comparison.metric(),
+                comparison.contenders().stream().map(Contender::name).toList(),
+                starts.stream().map(start -> (start - starts.get(0)) / 1e9).toList(),
+                values);
+    }
+
+    private static List<List<Double>> run(Comparison comparison, Duration turn, int skipped, IntPredicate startsRound) {
         try (Fixture fixture = new Fixture()) {
             List<Entrant> entrants = comparison.contenders().stream()
                     .map(contender -> Entrant.setUp(comparison, contender, fixture))
                     .toList();
             List<Entrant> order = new ArrayList<>(entrants);
-            for (int round = 0; round < warmUp + measured; round++) {
+            for (int round = 0; startsRound.test(round); round++) {
                 order.forEach(entrant -> entrant.takeTurn(turn));
                 Collections.reverse(order);
             }
             entrants.forEach(Entrant::verify);
-            return new Figures(
-                    comparison,
-                    entrants.stream()
-                            .map(entrant -> entrant.turns().stream()
-                                    .skip(warmUp)
-                                    .flatMap(List::stream)
-                                    .toList())
-                            .toList());
+            return entrants.stream()
+                    .map(entrant -> entrant.turns().stream()
+                            .skip(skipped)
+                            .flatMap(List::stream)
+                            .toList())
+                    .toList();
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The median, minimum and maximum of repeated measurements. */
-record Spread(double median, double min, double max) {
+public record Spread(double median, double min, double max) {
 
     /** Returns the spread of a non-empty list. */
     static Spread of(List<Double> values) {
@@ -19,7 +19,7 @@ record Spread(double median, double min, double max) {
     }
 
     /** Formats a value with three significant digits. */
-    static String format(double value) {
+    public static String format(double value) {
         NumberFormat format = NumberFormat.getInstance(Locale.ROOT);
         format.setMaximumFractionDigits(6);
         return format.format(new BigDecimal(value, new MathContext(3)));

@@ -3,7 +3,6 @@ package io.distsync.benchmarks.runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -90,10 +89,7 @@ public interface Trial {
 
             @Override
             public List<Double> figures(Duration turn) {
-                Checks.unchecked(() -> {
-                    TimeUnit.NANOSECONDS.sleep(turn.toNanos());
-                    return turn;
-                });
+                Checks.pause(turn);
                 Checks.eventually("the workload yields a sample", hasSamples);
                 return takeSamples.get();
             }

@@ -20,7 +20,7 @@ import java.util.function.LongConsumer;
  * Two Hazelcast members in this process, connected over loopback. One member owns a state, and the other keeps the
  * default synchronous backup. The first node uses the owner, and later nodes use the other member.
  */
-public final class HazelcastStore implements Store {
+final class HazelcastStore implements Store {
 
     private final List<HazelcastInstance> members;
     private int nodes;
@@ -41,7 +41,7 @@ public final class HazelcastStore implements Store {
     }
 
     /** Starts a member that uses only loopback and finds the other members by their ports. */
-    public static HazelcastInstance startMember(int port, List<Integer> ports) {
+    private static HazelcastInstance startMember(int port, List<Integer> ports) {
         Config config = new Config();
         config.setClusterName(ports.toString());
         config.setProperty("hazelcast.logging.type", "slf4j");
@@ -57,11 +57,6 @@ public final class HazelcastStore implements Store {
                 .setEnabled(true)
                 .setMembers(ports.stream().map(each -> "127.0.0.1:" + each).toList());
         return Hazelcast.newHazelcastInstance(config);
-    }
-
-    /** Increments an existing state with an entry processor, which runs on the owner and on the backup. */
-    public static void increment(IMap<String, AppState> map, String key) {
-        map.executeOnKey(key, new Increment());
     }
 
     @Override
@@ -80,7 +75,7 @@ public final class HazelcastStore implements Store {
 
         @Override
         public void increment() {
-            HazelcastStore.increment(map, key);
+            map.executeOnKey(key, new Increment());
         }
 
         @Override

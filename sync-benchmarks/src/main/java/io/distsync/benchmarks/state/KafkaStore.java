@@ -7,6 +7,7 @@ import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.testsupport.kafka.KafkaProcess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -33,22 +37,29 @@ final class KafkaStore {
 
     private static final Duration POLL = Duration.ofMillis(100);
 
+    /** The topics of the workloads. Each has a Kafka topic of its own, which the verification reads. */
+    private static final Set<String> TOPICS = Stream.concat(
+                    Stream.of(StateWorkloads.TOPIC), IntStream.range(0, 8).mapToObj(StateWorkloads::topic))
+            .collect(Collectors.toSet());
+
     private KafkaStore() {}
 
     /** Runs distsync in Kafka mode. An update returns before the broker acknowledges its record. */
     static Store service(Fixture fixture) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
-        return () -> topic -> {
+        return () -> {
             KafkaSyncBackend backend = fixture.own(KafkaSyncBackend.builder(
                             RedisSyncBackend.builder(RedisURI.create(redis.uri())), Map.of("bootstrap.servers", broker))
-                    .topics(Set.of(topic))
+                    .topics(TOPICS)
                     .build());
             Checks.require(
                     "the Kafka topics are usable", Checks.unchecked(() -> backend.awaitTopics(Checks.TIMEOUT) == null));
-            SharedState state =
-                    new ServiceStore(() -> fixture.service(backend)).connect().state(topic);
-            return new Broadcast(state, state::listen, broker, "stream_" + topic);
+            Store.Node node = new ServiceStore(() -> fixture.service(backend)).connect();
+            return topic -> {
+                SharedState state = node.state(topic);
+                return new Broadcast(state, state::listen, broker, "stream_" + topic);
+            };
         };
     }
 
@@ -56,18 +67,22 @@ final class KafkaStore {
     static Store script(Fixture fixture) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
-        return () -> topic -> {
-            createTopic(broker, topic);
+        return () -> {
             Producer<String, String> producer = fixture.own(new KafkaProducer<>(
                     Map.of("bootstrap.servers", broker, "linger.ms", 0),
                     new StringSerializer(),
                     new StringSerializer()));
-            SharedState state = ScriptStore.broadcasting(
-                    fixture.lettuce(redis).connect().sync(),
-                    topic,
-                    json -> Checks.unchecked(producer.send(new ProducerRecord<>(topic, topic, json))::get));
-            return new Broadcast(
-                    state, listeners -> follow(fixture, consumer(broker, topic), listeners), broker, topic);
+            RedisCommands<String, String> commands =
+                    fixture.lettuce(redis).connect().sync();
+            return topic -> {
+                createTopic(broker, topic);
+                SharedState state = ScriptStore.broadcasting(
+                        commands,
+                        topic,
+                        json -> Checks.unchecked(producer.send(new ProducerRecord<>(topic, topic, json))::get));
+                return new Broadcast(
+                        state, listeners -> follow(fixture, consumer(broker, topic), listeners), broker, topic);
+            };
         };
     }
 

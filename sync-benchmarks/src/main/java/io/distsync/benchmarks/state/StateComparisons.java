@@ -32,6 +32,7 @@ public final class StateComparisons {
     public static List<Comparison> all() {
         Function<Store, Trial> singleThread = store -> StateWorkloads.updates(store, 1, 1);
         Function<Store, Trial> hotKey = store -> StateWorkloads.updates(store, 1, 50);
+        Function<Store, Trial> topics = store -> StateWorkloads.separateUpdates(store, 8);
         Function<Store, Trial> listener = store -> StateWorkloads.propagation(store, 1, 1);
         return List.of(
                 new Comparison(
@@ -50,6 +51,16 @@ public final class StateComparisons {
                         Metric.RATE,
                         run(store -> StateWorkloads.updates(store, 4, 4), REDIS, GET_AND_SCRIPT, REDISSON_LOCK)),
                 new Comparison(
+                        "topics-8",
+                        "8 threads update 8 states",
+                        Metric.RATE,
+                        run(topics, REDIS, GET_AND_SCRIPT, SCRIPT)),
+                new Comparison(
+                        "topics-64",
+                        "64 threads update 64 states",
+                        Metric.RATE,
+                        run(store -> StateWorkloads.separateUpdates(store, 64), REDIS, GET_AND_SCRIPT, SCRIPT)),
+                new Comparison(
                         "listener",
                         "Update to a listener on another node",
                         Metric.TIME,
@@ -60,7 +71,7 @@ public final class StateComparisons {
                         Metric.TIME,
                         run(store -> StateWorkloads.propagation(store, 8, 100), REDIS, SCRIPT, REDISSON_TOPIC)),
                 new Comparison(
-                        "many-topics",
+                        "many-listeners",
                         "Listeners on 10,000 topics",
                         Metric.TIME,
                         run(store -> StateWorkloads.manyTopics(store, 10_000), REDIS, SCRIPT, REDISSON_TOPIC)),
@@ -77,6 +88,16 @@ public final class StateComparisons {
                                 CURATOR)),
                 new Comparison(
                         "kafka-hot-key", "50 threads, Kafka mode", Metric.RATE, run(hotKey, KAFKA, SCRIPT_AND_SEND)),
+                new Comparison(
+                        "kafka-single-thread",
+                        "1 thread, Kafka mode",
+                        Metric.RATE,
+                        run(singleThread, KAFKA, SCRIPT_AND_SEND)),
+                new Comparison(
+                        "kafka-topics",
+                        "8 threads update 8 states, Kafka mode",
+                        Metric.RATE,
+                        run(topics, KAFKA, SCRIPT_AND_SEND)),
                 new Comparison(
                         "kafka-listener",
                         "Update to a listener, Kafka mode",

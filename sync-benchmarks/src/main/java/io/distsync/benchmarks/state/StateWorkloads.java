@@ -14,9 +14,13 @@ import java.util.stream.Stream;
 /** The workloads that run on any {@link Store}. */
 public final class StateWorkloads {
 
-    private static final String TOPIC = "app_state";
+    static final String TOPIC = "app_state";
 
     private StateWorkloads() {}
+
+    static String topic(int number) {
+        return "topic-" + number;
+    }
 
     /** All threads of all nodes increment one state. */
     public static Trial updates(Store store, int nodes, int threadsPerNode) {
@@ -32,7 +36,7 @@ public final class StateWorkloads {
     public static Trial separateUpdates(Store store, int topics) {
         Store.Node node = store.connect();
         List<CountedState> states = IntStream.range(0, topics)
-                .mapToObj(topic -> new CountedState(node.state("topic-" + topic), new AtomicLong()))
+                .mapToObj(topic -> new CountedState(node.state(topic(topic)), new AtomicLong()))
                 .toList();
         return Trial.ofRate(
                 states.stream().<Runnable>map(state -> state::increment).toList(),
@@ -63,8 +67,8 @@ public final class StateWorkloads {
         Arrivals arrivals = new Arrivals();
         List<SharedState> states = new ArrayList<>();
         for (int topic = 0; topic < topics; topic++) {
-            states.add(writer.state("topic-" + topic));
-            reader.state("topic-" + topic).listen(List.of(arrivals.newListener()));
+            states.add(writer.state(topic(topic)));
+            reader.state(topic(topic)).listen(List.of(arrivals.newListener()));
         }
         AtomicInteger next = new AtomicInteger();
         return Trial.ofTime(() -> arrivals.time(1, states.get(next.getAndIncrement() % topics)::increment), updates -> {

@@ -1,0 +1,83 @@
+package io.distsync.benchmarks.page;
+
+import io.distsync.benchmarks.Benchmarks;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Contender;
+import java.util.List;
+
+/**
+ * A row of the page.
+ *
+ * @param comparison the name of its comparison
+ * @param peers the candidates for the best alternative. They use the same store as distsync, or etcd beside Raft mode
+ */
+record Row(String workload, String mode, String comparison, List<String> peers) {
+
+    private static final String HOT_KEY = "Hot key";
+    private static final String ONE_THREAD = "One thread";
+    private static final String TOPICS = "8 topics";
+    private static final String LISTENER = "Listener";
+    private static final String FREE_LOCK = "Free lock";
+    private static final String CONTENDED_LOCK = "Contended lock";
+    private static final String EVENTS = "Event appends";
+
+    static final List<Row> ALL = List.of(
+            of(HOT_KEY, "Redis", "hot-key", "GET and script", "Redisson"),
+            of(HOT_KEY, "Kafka", "kafka-hot-key", "script and send"),
+            of(HOT_KEY, "PostgreSQL", "postgres-0ms-hot-key", "FOR UPDATE"),
+            of(HOT_KEY, "Raft", "raft-hot-key", "etcd"),
+            of(HOT_KEY, "local", "local-hot-key", "AtomicReference"),
+            of(ONE_THREAD, "Redis", "single-thread", "script"),
+            of(ONE_THREAD, "Kafka", "kafka-single-thread", "script and send"),
+            of(ONE_THREAD, "PostgreSQL", "postgres-0ms-single-thread", "FOR UPDATE"),
+            of(ONE_THREAD, "Raft", "raft-single-thread", "etcd"),
+            of(ONE_THREAD, "local", "local-single-thread", "AtomicReference"),
+            of(TOPICS, "Redis", "topics-8", "GET and script", "script"),
+            of(TOPICS, "Kafka", "kafka-topics", "script and send"),
+            of(TOPICS, "PostgreSQL", "postgres-0ms-topics", "FOR UPDATE"),
+            of(TOPICS, "Raft", "raft-topics", "etcd"),
+            of("64 topics", "Redis", "topics-64", "GET and script", "script"),
+            of(LISTENER, "Redis", "listener", "script"),
+            of(LISTENER, "Kafka", "kafka-listener", "script and send"),
+            of(LISTENER, "PostgreSQL", "postgres-0ms-listener", "UPDATE with NOTIFY"),
+            of(LISTENER, "Raft", "raft-listener", "etcd"),
+            of(FREE_LOCK, "Redis", "lock", "RLock", "SET NX"),
+            of(FREE_LOCK, "PostgreSQL", "postgres-0ms-lock", "advisory lock"),
+            of(FREE_LOCK, "Raft", "raft-lock", "etcd"),
+            of(CONTENDED_LOCK, "Redis", "lock-contended", "RLock"),
+            of(CONTENDED_LOCK, "PostgreSQL", "postgres-0ms-lock-contended", "advisory lock"),
+            of(CONTENDED_LOCK, "Raft", "raft-lock-contended", "etcd"),
+            of(EVENTS, "Redis", "events", "script"),
+            of(EVENTS, "PostgreSQL", "postgres-0ms-events", "INSERT"),
+            of(EVENTS, "Raft", "raft-events", "etcd"),
+            of("Cache hit", "any", "cache-hit", "Caffeine"));
+
+    /** The rows whose nodes also serve to measure the idle cost. */
+    static final List<Row> IDLE =
+            ALL.stream().filter(row -> row.workload.equals(LISTENER)).toList();
+
+    private static Row of(String workload, String mode, String comparison, String... peers) {
+        return new Row(workload, mode, comparison, List.of(peers));
+    }
+
+    static Row named(String comparison) {
+        return ALL.stream()
+                .filter(row -> row.comparison.equals(comparison))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the row's comparison with distsync and the row's peers. */
+    Comparison select() {
+        Comparison whole = Benchmarks.all().stream()
+                .filter(each -> each.name().equals(comparison))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("Unknown comparison: " + comparison));
+        List<Contender> contenders = whole.contenders().stream()
+                .filter(contender -> contender.name().equals("distsync") || peers.contains(contender.name()))
+                .toList();
+        Checks.require(comparison + " has the peers " + peers, contenders.size() == 1 + peers.size());
+        return new Comparison(comparison, whole.workload(), whole.metric(), contenders);
+    }
+}

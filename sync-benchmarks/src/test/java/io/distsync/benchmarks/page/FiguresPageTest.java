@@ -1,0 +1,90 @@
+package io.distsync.benchmarks.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.benchmarks.Benchmarks;
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Metric;
+import io.distsync.benchmarks.runner.Timeline;
+import java.io.StringReader;
+import java.util.Collections;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Test;
+import org.xml.sax.InputSource;
+import tools.jackson.databind.json.JsonMapper;
+
+class FiguresPageTest {
+
+    private static final List<Double> SECONDS = List.of(0.0, 5.0, 15.0, 20.0, 24.0, 28.0);
+
+    /** The first peer is the better one at the start, and the second in the steady state. */
+    private static final MeasuredRow RATES = new MeasuredRow(
+            Row.named("hot-key"),
+            new Timeline(
+                    Metric.RATE,
+                    List.of("distsync", "early", "late"),
+                    SECONDS,
+                    List.of(
+                            List.of(100.0, 300.0, 1e9, 4_000.0, 6_000.0, 9_000.0),
+                            List.of(500.0, 500.0, 1.0, 500.0, 500.0, 500.0),
+                            List.of(100.0, 100.0, 1.0, 1_000.0, 1_000.0, 1_000.0))));
+
+    @Test
+    void rowShowsTheBestSteadyPeerAndIgnoresTheWarmUp() {
+        assertThat(RATES.markdown()).isEqualTo("| Hot key | Redis | 6,000/s | late 1,000/s | **6** (4–9) | 2 |");
+    }
+
+    @Test
+    void longerTimeIsALoss() {
+        Timeline times = new Timeline(
+                Metric.TIME,
+                List.of("distsync", "script"),
+                SECONDS,
+                List.of(Collections.nCopies(6, 400_000.0), Collections.nCopies(6, 100_000.0)));
+
+        assertThat(new MeasuredRow(Row.named("listener"), times).markdown())
+                .isEqualTo("| Listener | Redis | 400 µs | script 100 µs | **0.25** (0.25–0.25) | 0.25 |");
+    }
+
+    @Test
+    void timelineSurvivesTheWayFromTheChildProcess() {
+        String json = JsonMapper.shared().writeValueAsString(RATES.timeline());
+
+        assertThat(JsonMapper.shared().readValue(json, Timeline.class)).isEqualTo(RATES.timeline());
+    }
+
+    @Test
+    void everyRowNamesAComparisonAndItsPeers() {
+        assertThat(Row.ALL)
+                .filteredOn(row -> !row.peers().contains("etcd"))
+                .allSatisfy(row -> assertThat(row.select().contenders())
+                        .hasSize(1 + row.peers().size()));
+        assertThat(Benchmarks.all())
+                .extracting(Comparison::name)
+                .containsAll(Row.ALL.stream().map(Row::comparison).toList());
+    }
+
+    @Test
+    void onlyTheMarkedTextIsReplaced() {
+        assertThat(FiguresPage.replace("a\n<!-- x -->\nold\n<!-- end of x -->\nb", "x", "new\n"))
+                .isEqualTo("a\n<!-- x -->\n\nnew\n\n<!-- end of x -->\nb");
+        assertThatThrownBy(() -> FiguresPage.replace("a\n<!-- x -->\n", "x", "new\n"))
+                .hasMessageContaining("both comments for x");
+    }
+
+    @Test
+    void chartsAreWellFormed() throws Exception {
+        assertThat(count("circle", Charts.speedUps(List.of(RATES, RATES)))).isEqualTo(2);
+        assertThat(count("polyline", Charts.warmUp(RATES))).isEqualTo(2);
+    }
+
+    private static int count(String element, String svg) throws Exception {
+        return DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(new InputSource(new StringReader(svg)))
+                .getElementsByTagName(element)
+                .getLength();
+    }
+}
