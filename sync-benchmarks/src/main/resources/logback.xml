@@ -10,6 +10,7 @@
   <logger name="com.hazelcast" level="ERROR"/>
   <!-- Ratis warns about each call to a member that a benchmark has killed. -->
   <logger name="org.apache.ratis" level="ERROR"/>
+  <logger name="io.distsync.soak" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

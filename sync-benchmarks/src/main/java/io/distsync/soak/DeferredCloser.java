@@ -4,10 +4,10 @@ package io.distsync.soak;
 interface DeferredCloser {
 
     /** Closes a resource. */
-    interface Resource {
+    interface Opened {
         void close() throws Exception;
     }
 
     /** Schedules a resource to be closed. */
-    void closeLater(Resource opened);
+    void closeLater(Opened opened);
 }

@@ -1,5 +1,6 @@
 package io.distsync.soak;
 
+import io.distsync.soak.EventCounts.Result;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,12 @@ final class ExpectedCount {
         begun.increment();
     }
 
-    void acknowledge() {
-        acknowledged.increment();
-    }
-
-    void markNotApplied() {
-        notApplied.increment();
+    void end(Result result) {
+        switch (result) {
+            case DONE -> acknowledged.increment();
+            case NOT_APPLIED -> notApplied.increment();
+            case UNKNOWN -> {} // raises only the upper bound
+        }
     }
 
     /** Returns a description of the violation if the stored value is out of range, or {@code null}. */

@@ -8,7 +8,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
-import io.distsync.soak.Worker.Job;
+import io.distsync.soak.Worker.Action;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,15 +36,15 @@ final class MapWorkload {
         this.closer = closer;
     }
 
-    List<Job> jobs() {
+    List<Action> actions() {
         return List.of(
-                new Job(6, this::transfer),
-                new Job(3, this::balance),
-                new Job(3, () -> entry(Integer.toString(random.nextInt(Names.ACCOUNTS)))),
-                new Job(6, this::session),
-                new Job(3, this::line),
-                new Job(2, this::document),
-                new Job(2, this::follow));
+                new Action(6, this::transfer),
+                new Action(3, this::balance),
+                new Action(3, () -> entry(Integer.toString(random.nextInt(Names.ACCOUNTS)))),
+                new Action(6, this::session),
+                new Action(3, this::line),
+                new Action(2, this::document),
+                new Action(2, this::follow));
     }
 
     private void transfer() throws InterruptedException {

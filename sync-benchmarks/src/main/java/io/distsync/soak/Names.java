@@ -7,10 +7,10 @@ import java.time.Duration;
 /** The topics and names of the workload. Their number is fixed, so unbounded growth in the store indicates a leak. */
 final class Names {
 
-    static final int MANY = 40;
-    static final int REGISTERS = 16;
+    static final int MANY = 16;
+    static final int REGISTERS = 8;
     static final int ROOMS = 48;
-    static final int LOCKS = 12;
+    static final int LOCKS = 8;
     static final int SHARED_LOCKS = 4;
     static final int GUARDED = 3;
     static final int SEMAPHORES = 3;
@@ -20,16 +20,17 @@ final class Names {
     static final int ACCOUNTS = 20;
     static final int DOCUMENTS = 12;
 
-    private static final int SINGLE = 9; // the hot and the conflated state, five maps, the registry, the leased counter
+    static final String ROOM = "soak:room:";
+    static final String EVENTS = "soak-events";
 
-    /** The number of topics in a run, including the topics of recipes. */
-    static final int TOPICS =
-            SINGLE + MANY + REGISTERS + ROOMS + LOCKS + SHARED_LOCKS + 2 * GUARDED + SEMAPHORES + COUNTERS + ELECTIONS;
+    /** The only topic whose leases outlive the nodes: they are those of the command ids. */
+    static final String EVENTS_TOPIC = "events:" + EVENTS;
 
+    static final String CONFIG_VERSION = "the version of the configuration";
     static final String SERVICE = "soak-service";
     static final String LEASED_COUNTER = "soak-leased";
 
-    /** A short retention, so that logs are full before the baseline sample. */
+    /** A short retention, so that logs are full in the first half of a run. */
     static final Retention RETENTION = Retention.changes(256);
 
     /** The state that all workers update. */
@@ -39,6 +40,7 @@ final class Names {
 
     static final Topic<Long> BALANCES = Topic.of("soak:accounts", Long.class).withInitial(() -> 0L);
     static final Topic<Long> ENTRIES = Topic.of("soak:entries", Long.class).withInitial(() -> 0L);
+    static final Topic<Long> OFFSETS = Topic.of("soak:offsets", Long.class).withInitial(() -> 0L);
     static final Topic<String> SESSIONS = Topic.of("soak:sessions", String.class);
     static final Topic<String> LINE = Topic.of("soak:line", String.class);
     static final Topic<String> TEXTS = Topic.of("soak:documents", String.class).withKeysOnlyLog();
@@ -69,7 +71,7 @@ final class Names {
 
     /** Returns a topic that expires after three idle seconds. */
     static Topic<Count> room(int number) {
-        return HOT.withName("soak:room:" + number).withIdleExpiry(Duration.ofSeconds(3));
+        return HOT.withName(ROOM + number).withIdleExpiry(Duration.ofSeconds(3));
     }
 
     static Topic<String> guarded(int number) {

@@ -6,9 +6,11 @@ import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.kafka.KafkaSyncBackend;
-import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
 import io.distsync.counter.LeasedCounter;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.Candidacy;
@@ -18,6 +20,7 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
+import io.distsync.error.SyncException;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.Registration;
@@ -28,20 +31,22 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.soak.Holders.Holder;
 import io.distsync.soak.Names.Count;
-import io.distsync.testsupport.kafka.KafkaProcess;
-import io.distsync.testsupport.net.FaultProxy;
-import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A service with all recipes, its own fault proxy to Redis, and its workers. */
+/** A service with all recipes, its connection to the store, and its workers. */
 final class Node implements AutoCloseable {
 
     /*
@@ -57,7 +62,7 @@ final class Node implements AutoCloseable {
     private final RunContext context;
     private final String name;
     private final Random random;
-    private final FaultProxy proxy;
+    private final boolean first;
     private final SyncBackend backend;
     private final SyncService service;
     private final SyncLocks locks;
@@ -77,15 +82,19 @@ final class Node implements AutoCloseable {
     private final List<ElectionView> observed = new ArrayList<>();
     private final Registration registration;
     private final ServiceView instances;
-    private final List<Worker> workers = new ArrayList<>();
+    private final ShardRecipe shards;
+    private final JobRecipe jobs;
+    private final EventRecipe events;
+    private final List<Recipe> recipes;
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean leaving;
 
-    Node(RunContext context, String name, long seed) {
+    Node(RunContext context, String name, boolean first, SyncBackend backend, long seed) {
         this.context = context;
         this.name = name;
         random = new Random(seed);
-        proxy = FaultProxy.to(context.servers().redis().port());
-        backend = backend();
+        this.first = first;
+        this.backend = backend;
         service = SyncService.builder(backend)
                 .name(name)
                 .timeout(Duration.ofSeconds(3))
@@ -123,21 +132,10 @@ final class Node implements AutoCloseable {
         instances.onChange((before, after) -> context.observations().add("changes of instances"));
         registration = registry.register(
                 ServiceInstance.of(Names.SERVICE, "127.0.0.1", 0).withId(name));
-    }
-
-    private SyncBackend backend() {
-        RedisSyncBackend.Builder redis = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", proxy.port()))
-                .heartbeat(Duration.ofMillis(500))
-                .connectTimeout(Duration.ofSeconds(1))
-                .sweep(Duration.ofMillis(250));
-        KafkaProcess kafka = context.servers().kafka();
-        return kafka == null
-                ? redis.build()
-                : KafkaSyncBackend.builder(redis, Map.of("bootstrap.servers", kafka.bootstrapServers()))
-                        .topics(Set.of(Names.HOT.name()))
-                        .partitions(3)
-                        .heartbeat(Duration.ofMillis(500))
-                        .build();
+        shards = new ShardRecipe(context, this);
+        jobs = new JobRecipe(context, this, shards.group());
+        events = new EventRecipe(context, this, elections);
+        recipes = List.of(jobs, shards, events, new CacheRecipe(context, this), new ConfigRecipe(context, this));
     }
 
     /** Subscribes to the hot state, the conflated state and a random subset of the other states. */
@@ -187,49 +185,104 @@ final class Node implements AutoCloseable {
 
     /** Describes the workers whose current action has exceeded the given time. */
     List<String> stuck(Duration longest) {
-        return List.copyOf(workers).stream()
+        return workers.stream()
                 .filter(worker -> worker.busyFor().compareTo(longest) > 0)
                 .map(worker -> worker + " has been busy for " + worker.busyFor() + worker.stack())
                 .toList();
     }
 
+    // --- checks -----------------------------------------------------------------------------------------------------
+
+    /** Waits until a condition holds for this node, or until the node stops. */
+    void eventually(String what, BooleanSupplier condition) {
+        context.eventually(name + " " + what, () -> leaving || condition.getAsBoolean());
+    }
+
+    /** Verifies that a counter, as this node reads it from the store, agrees with the results of its increments. */
+    void checkCount(String counter, LongSupplier stored) {
+        eventually("reads " + counter, () -> {
+            String violation = context.sum(counter).check(stored);
+            if (violation != null) {
+                context.violations().report(violation);
+            }
+            return true;
+        });
+    }
+
+    /** Reads the inventory of the store. */
+    Map<String, TopicDetails> storedTopics() {
+        StoreAdmin admin = backend().admin().orElseThrow();
+        Map<String, TopicDetails> topics = new TreeMap<>();
+        String cursor = null;
+        do {
+            TopicListing page = await(admin.listTopics(TopicFilter.ALL, cursor, 100));
+            page.topics().forEach(topic -> await(admin.describe(topic)).ifPresent(found -> topics.put(topic, found)));
+            cursor = page.next();
+        } while (cursor != null);
+        return topics;
+    }
+
+    private static <T> T await(CompletionStage<T> reply) {
+        try {
+            return reply.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof SyncException failure ? failure : e;
+        }
+    }
+
     // --- shutdown ---------------------------------------------------------------------------------------------------
 
-    /** Exempts this node from the check that views catch up. */
-    void leave() {
-        leaving = true;
-    }
-
-    boolean isLeaving() {
-        return leaving;
-    }
-
-    /** Simulates a crash by blocking traffic to Redis before closing, so the node's leases have to expire. */
+    /** Closes the backend in the middle of the work. The node can release nothing, so its leases have to expire. */
     void crash() throws InterruptedException {
-        leave();
-        proxy.hold();
+        leaving = true;
+        workers.forEach(Worker::stop);
+        backend.close();
         stopWork();
         close();
     }
 
-    /** Closes each component before its dependencies. */
-    @Override
-    public void close() {
-        leave();
+    /** Closes each recipe before its dependencies. */
+    void closeRecipes() {
+        leaving = true;
+        recipes.forEach(Recipe::close);
         registry.close();
         elections.close();
         counters.close();
         semaphores.close();
         locks.close();
+    }
+
+    @Override
+    public void close() {
+        closeRecipes();
         service.close();
         backend.close();
-        proxy.close();
     }
 
     // --- accessors --------------------------------------------------------------------------------------------------
 
-    FaultProxy proxy() {
-        return proxy;
+    boolean isFirst() {
+        return first;
+    }
+
+    SyncBackend backend() {
+        return backend;
+    }
+
+    List<Recipe> recipes() {
+        return recipes;
+    }
+
+    ShardRecipe shards() {
+        return shards;
+    }
+
+    JobRecipe jobs() {
+        return jobs;
+    }
+
+    EventRecipe events() {
+        return events;
     }
 
     SyncService service() {

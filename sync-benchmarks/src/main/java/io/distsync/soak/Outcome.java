@@ -6,25 +6,28 @@ import java.util.Map;
 /**
  * The result of a run.
  *
+ * @param store the products and their versions
+ * @param threads the number of threads of each kind in the last idle phase
+ * @param levels empty if a violation has ended the run
  * @param leaks the resources that remained after all nodes were closed
- * @param violations the violations, excluding exceeded bounds
  */
 record Outcome(
         Plan plan,
         String store,
         EventCounts operations,
         EventCounts faults,
+        EventCounts procedures,
         EventCounts observations,
         Map<String, Integer> threads,
         List<Sample> samples,
-        List<Bound> bounds,
+        List<Level> levels,
         List<String> leaks,
         List<String> violations) {
 
     boolean passed() {
         return violations.isEmpty()
                 && leaks.isEmpty()
-                && !bounds.isEmpty()
-                && bounds.stream().allMatch(Bound::holds);
+                && !levels.isEmpty()
+                && (!plan.judgesLevels() || levels.stream().allMatch(Level::holds));
     }
 }

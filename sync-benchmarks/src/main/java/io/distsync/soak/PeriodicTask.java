@@ -12,7 +12,7 @@ final class PeriodicTask implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
 
-    PeriodicTask(String name, Duration pause, Violations violations, RunContext.Action action) {
+    PeriodicTask(String name, Duration pause, Violations violations, RunContext.Step action) {
         thread = new Thread(
                 () -> {
                     try {
@@ -29,9 +29,14 @@ final class PeriodicTask implements AutoCloseable {
         thread.start();
     }
 
+    /** Starts no further action, but does not wait. */
+    void stop() {
+        closed.countDown();
+    }
+
     @Override
     public void close() {
-        closed.countDown();
+        stop();
         try {
             thread.join();
         } catch (InterruptedException e) {

@@ -1,73 +1,78 @@
 package io.distsync.soak;
 
 import java.time.Duration;
+import java.util.Locale;
+import java.util.function.Supplier;
 
 /**
  * The settings of a run.
  *
- * @param length the duration of the load, including the warm-up but excluding the two idle phases
- * @param warmUp the duration of the load before the baseline sample
- * @param nodes the number of nodes
+ * @param length the duration of the load, which an idle phase divides into two halves
  * @param workers the number of worker threads per node
  * @param actions the maximum number of actions per worker and second
  * @param sampling the pause between samples
- * @param faults the pause between faults
+ * @param disruptions the pause between the faults and procedures of the store
  * @param turnover the pause between node replacements
- * @param checks the pause between rounds of checks
+ * @param checks the pause between rounds of checks, and between the procedures of recipes
  * @param settling the pause between the end of the load and an idle sample
  * @param seed determines actions and faults, but not the scheduling of threads and processes
  */
 record Plan(
         Mode mode,
         Duration length,
-        Duration warmUp,
-        int nodes,
         int workers,
         int actions,
         Duration sampling,
-        Duration faults,
+        Duration disruptions,
         Duration turnover,
         Duration checks,
         Duration settling,
         long seed) {
 
-    /** Idle callback threads exit after one minute, and idle dispatcher threads after five seconds. */
+    static final int NODES = 3;
+
+    /** In a shorter run, the logs are still filling when the first half ends. */
+    private static final Duration LEVELLING = Duration.ofMinutes(20);
+
+    /** Idle callback threads exit after one minute. */
     private static final Duration ALL_IDLE = Duration.ofSeconds(65);
 
-    private static final Duration DISPATCHERS_IDLE = Duration.ofSeconds(6);
-
     enum Mode {
-        REDIS("redis", "Redis"),
-        KAFKA("kafka", "Kafka");
+        REDIS("Redis", RedisStore::new),
+        KAFKA("Kafka", KafkaStore::new),
+        RAFT("Raft", () -> new RaftStore(NODES)),
+        POSTGRESQL("PostgreSQL", PostgresStore::new);
 
-        private final String argument;
         private final String title;
 
-        Mode(String argument, String title) {
-            this.argument = argument;
+        @SuppressWarnings("ImmutableEnumChecker") // the factories have no state
+        private final Supplier<Store> store;
+
+        Mode(String title, Supplier<Store> store) {
             this.title = title;
+            this.store = store;
         }
 
         /** Returns the name used on the command line and in file names. */
         String argument() {
-            return argument;
+            return title.toLowerCase(Locale.ROOT);
         }
 
         String title() {
             return title;
         }
+
+        Store startStore() {
+            return store.get();
+        }
     }
 
     /** Returns the settings for a run of minutes or hours. */
     static Plan of(Mode mode, Duration length, long seed) {
-        Duration sixth = length.dividedBy(6);
-        Duration longest = Duration.ofMinutes(5);
         return new Plan(
                 mode,
                 length,
-                sixth.compareTo(longest) < 0 ? sixth : longest,
                 4,
-                3,
                 25,
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(10),
@@ -77,9 +82,9 @@ record Plan(
                 seed);
     }
 
-    /** Returns whether all idle threads exit before an idle sample is taken. */
-    boolean isSettled() {
-        return settling.compareTo(ALL_IDLE) >= 0;
+    /** Returns whether the run is long enough for all resources to level off. */
+    boolean judgesLevels() {
+        return length.compareTo(LEVELLING) >= 0;
     }
 
     /** Returns settings with shorter pauses, for a run of seconds. */
@@ -87,15 +92,13 @@ record Plan(
         return new Plan(
                 mode,
                 length,
-                length.dividedBy(4),
-                nodes - 1,
                 workers,
-                2 * actions,
+                actions,
                 Duration.ofSeconds(1),
-                Duration.ofMillis(300),
+                Duration.ofMillis(500),
                 Duration.ofSeconds(4),
-                Duration.ofSeconds(3),
-                DISPATCHERS_IDLE,
+                Duration.ofSeconds(1),
+                Duration.ZERO,
                 seed);
     }
 }

@@ -40,7 +40,7 @@ final class Report {
                         + " most %d MB; seed %d.\n\n",
                 outcome.passed() ? "Passed" : "Failed",
                 plan.length().toMinutes(),
-                plan.nodes(),
+                Plan.NODES,
                 plan.workers(),
                 outcome.store(),
                 System.getProperty("os.name"),
@@ -49,13 +49,10 @@ final class Report {
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20,
                 plan.seed()));
-        text.append("| resource while idle | after warm-up | at the end | limit | |\n|---|---|---|---|---|\n");
-        outcome.bounds().forEach(bound -> text.append(bound.row()).append('\n'));
-        text.append("| left after closing all nodes: threads, connections, unexpected keys | | ")
-                .append(outcome.leaks().size())
-                .append(" | 0 | ")
-                .append(outcome.leaks().isEmpty() ? "met" : "**exceeded**")
-                .append(" |\n\n");
+        text.append("| resource | first half → second half | limit | |\n|---|---|---|---|\n");
+        outcome.levels().forEach(level -> text.append(level.row()).append('\n'));
+        text.append(
+                plan.judgesLevels() ? "\n" : "\nThe run is too short to level off, so growth does not fail it.\n\n");
         outcome.leaks().forEach(left -> text.append("- Leaked: ").append(left).append('\n'));
         outcome.violations()
                 .forEach(violations -> text.append("- Violation: ")
@@ -70,6 +67,8 @@ final class Report {
         });
         text.append("\n| fault | count |\n|---|---|\n");
         counts(text, outcome.faults());
+        text.append("\n| planned operation | count |\n|---|---|\n");
+        counts(text, outcome.procedures());
         text.append("\n| observed event | count |\n|---|---|\n");
         counts(text, outcome.observations());
         text.append("\nThreads in the final idle phase: ")

@@ -1,8 +1,5 @@
 package io.distsync.soak;
 
-import io.distsync.Topic;
-import io.distsync.error.SyncException;
-import io.distsync.soak.Names.Count;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,294 +7,130 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One run, from the start of the servers to the verdict. */
 final class Run {
 
     /*
-     * Threads. The calling thread drives the phases. During load, separate threads inject faults, replace nodes, run
-     * checks and take samples. These threads exit before the phase ends.
+     * Threads. The calling thread drives the phases. During load, separate threads disrupt the store, replace nodes, run
+     * procedures, run checks and take samples. These threads exit before the phase ends.
      */
 
-    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
-    private static final int SAMPLES_PER_GC = 6;
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final Logger log = LoggerFactory.getLogger(Run.class);
 
-    private static final double HEAP_FACTOR = 1.1;
-    private static final double HEAP_SLACK = 6;
-    private static final double REDIS_FACTOR = 2;
-    private static final double REDIS_SLACK = 16;
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private static final Pattern TOPIC = Pattern.compile("\\{(.*)}");
-
+    private final RunContext context;
     private final Plan plan;
-    private final Random random;
+    private final RunningNodes nodes;
+    private final Checks checks;
+    private final Disruptions disruptions;
+    private final Procedures procedures;
+    private final Sampler sampler;
 
-    private Run(Plan plan) {
-        this.plan = plan;
-        this.random = new Random(plan.seed());
+    private Run(RunContext context, RunningNodes nodes, Random random) {
+        this.context = context;
+        this.plan = context.plan();
+        this.nodes = nodes;
+        checks = new Checks(context, nodes, random);
+        disruptions = new Disruptions(context, new Random(random.nextLong()));
+        procedures = new Procedures(context, nodes.first());
+        sampler = new Sampler(context, nodes);
     }
 
     static Outcome of(Plan plan) throws InterruptedException {
-        return new Run(plan).execute();
-    }
-
-    private Outcome execute() throws InterruptedException {
-        try (Servers servers = Servers.start(plan.mode())) {
-            RunContext context = new RunContext(plan, servers);
-            List<Bound> bounds = new ArrayList<>();
-            List<String> leaks = new ArrayList<>();
-            Set<Thread> before = new HashSet<>(Sampler.threads());
-            Sampler sampler = new Sampler(context);
-            Map<String, Integer> threads;
-            LoggedErrors errors = LoggedErrors.to(context.violations());
-            try {
-                try (RunningNodes runningNodes = new RunningNodes(context, random)) {
-                    Checks checks = new Checks(context, runningNodes, random);
-                    Faults faults = new Faults(context, runningNodes, random);
-                    prepare(context, runningNodes.all().get(0));
-                    load(context, runningNodes, checks, faults, sampler, plan.warmUp());
-                    Sample first = idle(runningNodes, checks, sampler);
-                    load(
-                            context,
-                            runningNodes,
-                            checks,
-                            faults,
-                            sampler,
-                            plan.length().minus(plan.warmUp()));
-                    Sample last = idle(runningNodes, checks, sampler);
-                    threads = Sampler.kinds();
-                    bounds.addAll(bounds(plan, first, last));
-                }
-                if (!context.violations().hasAny()) {
-                    leaks.addAll(leaks(context, sampler, before));
-                }
-            } finally {
-                errors.close();
-            }
-            return new Outcome(
-                    plan,
-                    "Redis " + version(servers),
-                    context.operations(),
-                    context.faults(),
-                    context.observations(),
-                    threads,
-                    sampler.samples(),
-                    bounds,
-                    leaks,
-                    context.violations().reasons());
-        }
-    }
-
-    private static String version(Servers servers) {
-        Matcher version =
-                Pattern.compile("redis_version:(\\S+)").matcher(String.valueOf(servers.query("INFO", "server")));
-        return version.find() ? version.group(1) : "?";
-    }
-
-    // --- phases -----------------------------------------------------------------------------------------------------
-
-    /** Creates all topics up front, so that the key count of the baseline is comparable with the final count. */
-    private static void prepare(RunContext context, Node node) throws InterruptedException {
-        for (int i = 0; i < Names.ROOMS; i++) {
-            Topic<Count> room = Names.room(i);
-            retry(() -> node.service().optimisticUpdate(room, state -> state.next("start")));
-        }
-        for (int i = 0; i < Names.REGISTERS; i++) {
-            Topic<String> register = Names.register(i);
-            retry(() -> node.service().send(register, "start"));
-        }
-        for (int i = 0; i < Names.GUARDED; i++) {
-            Topic<String> guarded = Names.guarded(i);
-            retry(() -> node.service().send(guarded, ""));
-            lock(node, Names.guard(i));
-        }
-        for (int i = 0; i < Names.LOCKS; i++) {
-            lock(node, Names.lock(i));
-        }
-        for (int i = 0; i < Names.SHARED_LOCKS; i++) {
-            lock(node, Names.sharedLock(i));
-        }
-        for (int i = 0; i < Names.SEMAPHORES; i++) {
-            String name = Names.semaphore(i);
-            retry(() -> node.semaphores()
-                    .semaphore(name, Names.PERMITS)
-                    .withPermit(Checks.TIMEOUT, permit -> permit.name()));
-        }
-        for (int i = 0; i < Names.COUNTERS; i++) {
-            String name = Names.counter(i);
-            context.count("increment of a counter", name, () -> {
-                long unused = node.counters().counter(name).increment();
-            });
-        }
-        new StateWorkload(context, node, new Random(0), opened -> {}).countEverything();
-        retry(() -> node.texts().put("d0", "start"));
-        retry(() -> node.line().put("first", "start"));
-        retry(() -> node.entries().put("first", 1L));
-        retry(() -> node.balances().commit(commit -> commit.add("a0", -1).add("b0", 1)));
-    }
-
-    private static void lock(Node node, String name) {
-        retry(() -> node.locks().withLock(name, Checks.TIMEOUT, grant -> grant.name()));
-    }
-
-    /** Retries until the store replies, because the store may be slow at start-up. */
-    private static void retry(Supplier<?> request) {
-        long end = System.nanoTime() + Checks.TIMEOUT.toNanos();
-        while (true) {
-            try {
-                var unused = request.get();
-                return;
-            } catch (SyncException e) {
-                if (System.nanoTime() - end > 0) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private void load(
-            RunContext context,
-            RunningNodes runningNodes,
-            Checks checks,
-            Faults faults,
-            Sampler sampler,
-            Duration length)
-            throws InterruptedException {
-        Violations violations = context.violations();
-        if (violations.hasAny()) {
-            return;
-        }
-        runningNodes.startWork();
-        PeriodicTask faultTask = new PeriodicTask("faults", plan.faults(), violations, faults::injectNext);
-        PeriodicTask turnoverTask =
-                new PeriodicTask("turnover", plan.turnover(), violations, runningNodes::replaceNode);
-        PeriodicTask checkTask = new PeriodicTask("checks", plan.checks(), violations, checks::checkUnderLoad);
-        PeriodicTask samplingTask = new PeriodicTask("gauge", plan.sampling(), violations, () -> {
-            var unused = sampler.read("load", runningNodes.all(), sampler.taken() % SAMPLES_PER_GC == 0);
-        });
-        try {
-            boolean unused = violations.await(length.toMillis());
-        } finally {
-            faultTask.close(); // waits until the current fault is repaired
-            turnoverTask.close();
-            runningNodes.stopWork();
-            checkTask.close();
-            samplingTask.close();
-        }
-    }
-
-    private Sample idle(RunningNodes runningNodes, Checks checks, Sampler sampler) {
-        checks.checkWhileIdle();
-        LockSupport.parkNanos(plan.settling().toNanos());
-        return sampler.read("quiet", runningNodes.all(), true);
-    }
-
-    // --- verdict ----------------------------------------------------------------------------------------------------
-
-    static List<Bound> bounds(Plan plan, Sample first, Sample last) {
-        double heap = Sample.megabytes(first.heap());
-        double redis = Sample.megabytes(first.redis());
-        long topics = first.keys() - first.oldRequestKeys(); // an upper bound: each topic has at least one key
-        return List.of(
-                new Bound(
-                        "heap after garbage collection, MB",
-                        heap,
-                        Sample.megabytes(last.heap()),
-                        heap * HEAP_FACTOR + HEAP_SLACK,
-                        "+10 % and 6 MB"),
-                new Bound(
-                        "library threads",
-                        first.libraryThreads(),
-                        last.libraryThreads(),
-                        first.libraryThreads() + (plan.isSettled() ? 4L : 10L) * plan.nodes(),
-                        "margin per node for active dispatchers"),
-                new Bound(
-                        "threads, drivers included",
-                        first.threads(),
-                        last.threads(),
-                        first.threads() + (plan.isSettled() ? 8L : 14L) * plan.nodes(),
-                        "margin per node for lazily started driver threads"),
-                new Bound(
-                        "kinds of threads",
-                        first.kinds(),
-                        last.kinds(),
-                        first.kinds() + 4,
-                        "+4 for lazily started driver threads"),
-                new Bound(
-                        "connections to Redis",
-                        first.connections(),
-                        last.connections(),
-                        first.connections(),
-                        "no growth"),
-                new Bound(
-                        "open file descriptors",
-                        first.descriptors(),
-                        last.descriptors(),
-                        first.descriptors() + 8L * plan.nodes(),
-                        "+8 per node for event loops"),
-                new Bound(
-                        "keys in Redis, excluding keys for old request ids",
-                        first.keys() - first.oldRequestKeys(),
-                        last.keys() - last.oldRequestKeys(),
-                        topics,
-                        "no growth"),
-                new Bound(
-                        "keys for old request ids",
-                        first.oldRequestKeys(),
-                        last.oldRequestKeys(),
-                        topics,
-                        "one per topic whose log has filled"),
-                new Bound(
-                        "Redis memory, MB",
-                        redis,
-                        Sample.megabytes(last.redis()),
-                        redis * REDIS_FACTOR + REDIS_SLACK,
-                        "+100 % and 16 MB while logs fill"),
-                new Bound(
-                        "topics known to nodes",
-                        first.topics(),
-                        last.topics(),
-                        (double) Names.TOPICS * plan.nodes(),
-                        "all topics on every node"));
-    }
-
-    /** Waits for the closed nodes to free their resources and returns any that remain. */
-    private static List<String> leaks(RunContext context, Sampler sampler, Set<Thread> before) {
-        List<String> leaks = List.of();
-        long end = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
-        do {
-            LockSupport.parkNanos(PAUSE_NANOS);
-            leaks = currentLeaks(context, before);
-        } while (!leaks.isEmpty() && System.nanoTime() - end < 0);
-        var unused = sampler.read("closed", List.of(), true);
-        return leaks;
-    }
-
-    private static List<String> currentLeaks(RunContext context, Set<Thread> before) {
+        Random random = new Random(plan.seed());
+        Set<Thread> before = new HashSet<>(Sampler.threads());
+        RunContext context;
+        String description;
+        List<Sample> first;
+        List<Sample> second;
+        Map<String, Integer> threads;
         List<String> leaks = new ArrayList<>();
-        Sampler.threads().stream()
-                .filter(thread -> !before.contains(thread))
-                .forEach(thread -> leaks.add("thread " + thread.getName()));
-        long connections = context.servers().info("clients", "connected_clients") - 1;
-        if (connections > 0) {
-            leaks.add(connections + " connections to Redis");
+        try (Store store = plan.mode().startStore()) {
+            context = new RunContext(plan, store);
+            description = store.description();
+            LoggedErrors errors = LoggedErrors.to(context.violations());
+            try (errors;
+                    RunningNodes nodes = new RunningNodes(context, new Random(random.nextLong()))) {
+                Run run = new Run(context, nodes, random);
+                run.prepare();
+                first = run.half();
+                second = run.half();
+                threads = Sampler.kinds();
+            }
+            leaks.addAll(awaitNone(context, store::leaks));
         }
-        context.servers().keys("*").stream().filter(key -> !isExpected(key)).forEach(key -> leaks.add("key " + key));
-        context.servers().topicsWithLeases().forEach(topic -> leaks.add("leases of topic " + topic));
-        return leaks;
+        leaks.addAll(awaitNone(
+                context,
+                () -> Sampler.threads().stream()
+                        .filter(thread -> !before.contains(thread))
+                        .map(thread -> "thread " + thread.getName())
+                        .toList()));
+        return new Outcome(
+                plan,
+                description,
+                context.operations(),
+                context.faults(),
+                context.procedures(),
+                context.observations(),
+                threads,
+                Stream.concat(first.stream(), second.stream()).toList(),
+                context.violations().hasAny() ? List.of() : Level.of(first, second),
+                leaks,
+                context.violations().reasons());
     }
 
-    /** Returns whether a key is global or belongs to a topic that outlives the nodes. */
-    private static boolean isExpected(String key) {
-        Matcher topic = TOPIC.matcher(key);
-        if (!topic.find()) {
-            return Set.of("due", "expiring", "floor", "slots", "outbox").contains(key);
+    /** Waits for the store. The first commit also creates the tables or elects a leader. */
+    private void prepare() {
+        context.repeat("the store accepts a commit", () -> nodes.first().texts().put("d0", "start"));
+    }
+
+    /** Runs half of the load and an idle phase, and returns their samples. */
+    private List<Sample> half() throws InterruptedException {
+        Violations violations = context.violations();
+        List<Sample> samples = new ArrayList<>();
+        if (violations.hasAny()) {
+            return samples;
         }
-        return !key.startsWith("lease:") && (!topic.group(1).startsWith("soak:room:") || key.startsWith("kv:"));
+        log.info("Load for {}", plan.length().dividedBy(2));
+        nodes.startWork();
+        List<PeriodicTask> tasks = List.of(
+                new PeriodicTask("disruptions", plan.disruptions(), violations, disruptions::runNext),
+                new PeriodicTask("turnover", plan.turnover(), violations, nodes::replaceNode),
+                new PeriodicTask("procedures", plan.checks(), violations, procedures::runNext),
+                new PeriodicTask("checks", plan.checks(), violations, checks::checkUnderLoad),
+                new PeriodicTask("samples", plan.sampling(), violations, () -> samples.add(sampler.underLoad())));
+        try {
+            boolean unused = violations.await(plan.length().toMillis() / 2);
+        } finally {
+            tasks.forEach(PeriodicTask::stop);
+            tasks.forEach(PeriodicTask::close); // waits until the current fault is repaired
+            nodes.stopWork();
+        }
+        log.info("Idle after {} operations", context.operations().total());
+        checks.checkWhileIdle();
+        procedures.trimAllEvents();
+        if (!violations.await(plan.settling().toMillis())) {
+            samples.add(sampler.whileIdle());
+        }
+        return samples;
+    }
+
+    /** Waits for the closed nodes to free their resources, and returns any that remain. */
+    private static List<String> awaitNone(RunContext context, Supplier<List<String>> leaks) {
+        long end = System.nanoTime() + RunContext.TIMEOUT.toNanos();
+        while (!context.violations().hasAny()) {
+            List<String> left = leaks.get();
+            if (left.isEmpty() || System.nanoTime() - end > 0) {
+                return left;
+            }
+            RunContext.pause(PAUSE);
+        }
+        return List.of();
     }
 }

@@ -2,97 +2,92 @@ package io.distsync.soak;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.distsync.SyncStatus.TopicStatus;
-import io.distsync.soak.EventCounts.Result;
+import io.distsync.backend.TopicDetails;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Samples the resource use of this process and of Redis. */
+/** Samples the resource use of this process and of the store. */
 final class Sampler {
 
-    /* Threads. The monitor guards the list of samples. Callers receive a copy. */
+    /* Threads. One thread at a time takes samples. */
 
-    /** The name prefixes of threads that the JVM starts and stops on its own. */
-    private static final Set<String> JVM_THREADS = Set.of(
-            "process reaper", "Common-Cleaner", "ForkJoinPool.commonPool", "Attach Listener", "Signal Dispatcher");
+    /** The threads that belong to the whole JVM: its own, the JDBC driver's cleaner, and the eight timers of Ratis. */
+    private static final Pattern JVM_THREADS = Pattern.compile("process reaper|Common-Cleaner|ForkJoinPool.commonPool"
+            + "|Attach Listener|Signal Dispatcher|CompletableFutureDelayScheduler|Cleaner-0|timer[0-7]$");
 
     private static final String LIBRARY_PREFIX = "distsync-";
     private static final int COLLECTIONS = 3;
 
     private final RunContext context;
+    private final RunningNodes nodes;
     private final long start = System.nanoTime();
-    private final List<Sample> samples = new ArrayList<>();
 
-    Sampler(RunContext context) {
+    Sampler(RunContext context, RunningNodes nodes) {
         this.context = context;
+        this.nodes = nodes;
     }
 
-    synchronized List<Sample> samples() {
-        return List.copyOf(samples);
+    /** Measures the resources that can be read during a fault. */
+    Sample underLoad() {
+        return sample(new EnumMap<>(Resource.class));
     }
 
-    synchronized int taken() {
-        return samples.size();
-    }
-
-    /** Takes and records a sample. */
-    synchronized Sample read(String phase, Collection<Node> nodes, boolean collect) {
-        if (collect) {
-            for (int i = 0; i < COLLECTIONS; i++) {
-                System.gc();
-                LockSupport.parkNanos(Duration.ofMillis(20).toNanos()); // gives reference processing time to run
-            }
+    /** Also collects the garbage, and counts the contents of the store. */
+    Sample whileIdle() {
+        Map<Resource, Long> use = new EnumMap<>(Resource.class);
+        context.repeat("the store lists its topics", () -> {
+            Collection<TopicDetails> topics = nodes.first().storedTopics().values();
+            use.put(Resource.TOPICS, (long) topics.size());
+            use.put(
+                    Resource.ENTRIES,
+                    topics.stream().mapToLong(TopicDetails::entries).sum());
+        });
+        for (int i = 0; i < COLLECTIONS; i++) {
+            RunContext.pause(Duration.ofMillis(20)); // gives reference processing time to run
+            System.gc();
         }
+        use.put(
+                Resource.HEAP,
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        return sample(use);
+    }
+
+    private Sample sample(Map<Resource, Long> use) {
         List<Thread> threads = threads();
-        Servers servers = context.servers();
-        Sample sample = new Sample(
-                Duration.ofNanos(System.nanoTime() - start).toSeconds(),
-                phase,
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
-                collect,
-                threads.size(),
-                (int) threads.stream()
+        use.put(Resource.THREADS, (long) threads.size());
+        use.put(
+                Resource.LIBRARY_THREADS,
+                threads.stream()
                         .filter(thread -> thread.getName().startsWith(LIBRARY_PREFIX))
-                        .count(),
-                kinds().size(),
-                servers.info("clients", "connected_clients") - 1, // excludes this query's connection
-                descriptors(),
-                servers.number("DBSIZE"),
-                keys(servers, "old:*").size(),
-                servers.info("memory", "used_memory"),
-                nodes.stream()
-                        .mapToLong(node -> node.service().status().topics().stream()
-                                .map(TopicStatus::name)
-                                .distinct()
-                                .count())
-                        .sum(),
+                        .count());
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            use.put(Resource.DESCRIPTORS, unix.getOpenFileDescriptorCount());
+        }
+        use.put(
+                Resource.KNOWN_TOPICS,
+                nodes.first().service().status().topics().stream()
+                        .map(TopicStatus::name)
+                        .distinct()
+                        .count());
+        use.putAll(context.store().measure());
+        return new Sample(
+                Duration.ofNanos(System.nanoTime() - start).toSeconds(),
                 context.operations().total(),
-                context.operations().total(Result.UNKNOWN),
-                context.faults().total());
-        samples.add(sample);
-        return sample;
+                use);
     }
 
-    private static long descriptors() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getOpenFileDescriptorCount()
-                : -1;
-    }
-
-    // --- threads ----------------------------------------------------------------------------------------------------
-
-    /** Returns the live threads, except for JVM-managed threads. */
+    /** Returns the live threads, except for those of the whole JVM. */
     static List<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(Thread::isAlive)
-                .filter(thread -> JVM_THREADS.stream().noneMatch(thread.getName()::startsWith))
+                .filter(thread -> !JVM_THREADS.matcher(thread.getName()).lookingAt())
                 .toList();
     }
 
@@ -106,18 +101,5 @@ final class Sampler {
                         thread -> 1,
                         Integer::sum,
                         TreeMap::new));
-    }
-
-    // --- Redis ------------------------------------------------------------------------------------------------------
-
-    static List<String> keys(Servers servers, String pattern) {
-        return servers.keys(pattern);
-    }
-
-    /** Returns the number of leases in all topics. */
-    static long leases(Servers servers) {
-        return keys(servers, "lease:*").stream()
-                .mapToLong(key -> servers.number("ZCARD", key))
-                .sum();
     }
 }

@@ -7,21 +7,27 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs the soak test: {@code --mode redis|kafka --minutes 60}. Exits with status 1 after a violation or
- * a leak. See docs/operations/performance.md for the workload and the checks.
+ * Runs the soak test: {@code --mode redis --minutes 20}. Exits with status 1 after a violation or
+ * a leak. See docs/operations/soak.md for the workload and the checks.
  */
 public final class Soak {
 
     private static final String USAGE =
-            "--mode redis|kafka [--minutes 60] [--to sync-benchmarks/target/soak] [--seed number]";
+            "--mode redis|kafka|raft|postgresql [--minutes 20] [--to sync-benchmarks/target/soak] [--seed number]";
 
     private Soak() {}
 
     public static void main(String[] arguments) throws InterruptedException, IOException {
+        // The threads of a client would keep the JVM alive after a failed start.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            LoggerFactory.getLogger(Soak.class).error("The soak test could not run", failure);
+            System.exit(2);
+        });
         Plan.Mode mode = Plan.Mode.REDIS;
-        Duration length = Duration.ofMinutes(60);
+        Duration length = Duration.ofMinutes(20);
         Path to = Path.of("sync-benchmarks", "target", "soak");
         long seed = System.nanoTime();
         Iterator<String> words = List.of(arguments).iterator();

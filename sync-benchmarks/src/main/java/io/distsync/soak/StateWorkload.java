@@ -7,7 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.soak.Names.Count;
-import io.distsync.soak.Worker.Job;
+import io.distsync.soak.Worker.Action;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -32,28 +32,19 @@ final class StateWorkload {
         this.closer = closer;
     }
 
-    List<Job> jobs() {
+    List<Action> actions() {
         return List.of(
-                new Job(12, () -> count("update of a hot state", Names.HOT)),
-                new Job(10, () -> count("update of one of many states", Names.many(random.nextInt(Names.MANY)))),
-                new Job(6, () -> count("update of a conflated state", Names.CONFLATED)),
-                new Job(6, () -> room(Names.room(random.nextInt(Names.ROOMS)))),
-                new Job(4, () -> send(register())),
-                new Job(4, () -> compareAndSet(register())),
-                new Job(2, () -> delete(register())),
-                new Job(4, () -> fetch(register())),
-                new Job(4, this::open),
-                new Job(2, this::publish),
-                new Job(2, this::await));
-    }
-
-    /** Increments each counted state once. */
-    void countEverything() throws InterruptedException {
-        count("update of a hot state", Names.HOT);
-        count("update of a conflated state", Names.CONFLATED);
-        for (int i = 0; i < Names.MANY; i++) {
-            count("update of one of many states", Names.many(i));
-        }
+                new Action(12, () -> count("update of a hot state", Names.HOT)),
+                new Action(10, () -> count("update of one of many states", Names.many(random.nextInt(Names.MANY)))),
+                new Action(6, () -> count("update of a conflated state", Names.CONFLATED)),
+                new Action(6, () -> room(Names.room(random.nextInt(Names.ROOMS)))),
+                new Action(4, () -> send(register())),
+                new Action(4, () -> compareAndSet(register())),
+                new Action(2, () -> delete(register())),
+                new Action(4, () -> fetch(register())),
+                new Action(4, this::open),
+                new Action(2, this::publish),
+                new Action(2, this::await));
     }
 
     private Topic<String> register() {

@@ -2,6 +2,7 @@ package io.distsync.soak;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /** Collects the violations of a run. The first violation ends the run; later violations may be its consequences. */
 final class Violations {
@@ -15,6 +16,7 @@ final class Violations {
     synchronized void report(String reason) {
         if (reasons.size() < MAX_REASONS) {
             reasons.add(reason);
+            LoggerFactory.getLogger(Violations.class).warn("Violation: {}", reason);
         }
         notifyAll();
     }

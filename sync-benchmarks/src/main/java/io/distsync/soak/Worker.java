@@ -22,14 +22,14 @@ final class Worker implements Runnable, DeferredCloser {
     private static final int MAX_OPEN_RESOURCES = 6;
 
     /** An action and its relative frequency. */
-    record Job(int weight, RunContext.Action action) {}
+    record Action(int weight, RunContext.Step step) {}
 
     private final RunContext context;
     private final String name;
     private final Random random;
-    private final List<Job> jobs = new ArrayList<>();
+    private final List<Action> actions = new ArrayList<>();
     private final int weights;
-    private final Deque<Resource> openResources = new ArrayDeque<>();
+    private final Deque<Opened> openResources = new ArrayDeque<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
     private volatile long busySince = System.nanoTime();
@@ -38,10 +38,11 @@ final class Worker implements Runnable, DeferredCloser {
         this.context = context;
         this.name = name;
         this.random = random;
-        jobs.addAll(new StateWorkload(context, node, random, this).jobs());
-        jobs.addAll(new MapWorkload(context, node, random, this).jobs());
-        jobs.addAll(new RecipeWorkload(context, node, random, this).jobs());
-        weights = jobs.stream().mapToInt(Job::weight).sum();
+        actions.addAll(new StateWorkload(context, node, random, this).actions());
+        actions.addAll(new MapWorkload(context, node, random, this).actions());
+        actions.addAll(new CoordinationWorkload(context, node, random, this).actions());
+        node.recipes().forEach(recipe -> actions.addAll(recipe.actions(random, this)));
+        weights = actions.stream().mapToInt(Action::weight).sum();
         thread = new Thread(this, "soak-" + name);
     }
 
@@ -71,7 +72,7 @@ final class Worker implements Runnable, DeferredCloser {
 
     /** Closes the resource when newer resources displace it or the worker stops. */
     @Override
-    public void closeLater(Resource opened) {
+    public void closeLater(Opened opened) {
         openResources.add(opened);
     }
 
@@ -80,7 +81,7 @@ final class Worker implements Runnable, DeferredCloser {
         try {
             while (!stopped.await(pause(), TimeUnit.MICROSECONDS)) {
                 busySince = System.nanoTime();
-                choose().action().run();
+                choose().step().run();
                 if (openResources.size() > MAX_OPEN_RESOURCES) {
                     closeOldest();
                 }
@@ -101,19 +102,19 @@ final class Worker implements Runnable, DeferredCloser {
         return mean / 2 + (long) (random.nextDouble() * mean);
     }
 
-    private Job choose() {
+    private Action choose() {
         int dice = random.nextInt(weights);
-        for (Job job : jobs) {
-            dice -= job.weight();
+        for (Action action : actions) {
+            dice -= action.weight();
             if (dice < 0) {
-                return job;
+                return action;
             }
         }
         throw new AssertionError(dice);
     }
 
     private void closeOldest() {
-        Resource oldest = openResources.poll();
+        Opened oldest = openResources.poll();
         try {
             Objects.requireNonNull(oldest).close();
             context.operations().add("close");

@@ -3,28 +3,29 @@ package io.distsync.soak;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Synthetic samples and outcomes for tests. */
 final class Samples {
 
     private Samples() {}
 
-    static Sample sample(long second, int megabytes, int keys) {
+    static Sample sample(int heapMegabytes, int diskMegabytes) {
         return new Sample(
-                second, "load", (long) megabytes << 20, true, 40, 30, 10, 8, 60, keys, 5, 1 << 20, 100, 1_000, 3, 2);
+                0, 1_000, Map.of(Resource.HEAP, (long) heapMegabytes << 20, Resource.DISK, (long) diskMegabytes << 20));
     }
 
-    static Outcome outcome(Plan.Mode mode, Sample first, Sample last) {
-        Plan plan = Plan.of(mode, Duration.ofMinutes(60), 1);
+    static Outcome outcome(Duration length, List<Sample> firstHalf, List<Sample> secondHalf) {
         return new Outcome(
-                plan,
+                Plan.of(Plan.Mode.REDIS, length, 1),
                 "Redis 7",
                 new EventCounts(),
                 new EventCounts(),
                 new EventCounts(),
+                new EventCounts(),
                 Map.of("main", 1),
-                List.of(first, last),
-                Run.bounds(plan, first, last),
+                Stream.concat(firstHalf.stream(), secondHalf.stream()).toList(),
+                Level.of(firstHalf, secondHalf),
                 List.of(),
                 List.of());
     }

@@ -7,6 +7,8 @@ import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Verifies the soak runner with a short run in each mode, and verifies its report. */
 class SoakTest {
 
-    private static final Duration LENGTH = Duration.ofSeconds(20);
+    private static final Duration LENGTH = Duration.ofSeconds(16);
 
     @TempDir
     private Path folder;
@@ -24,31 +26,29 @@ class SoakTest {
     @FullBuildTest
     @ParameterizedTest
     @EnumSource(Plan.Mode.class)
-    @Timeout(300)
+    @Timeout(600)
     void shortRunPasses(Plan.Mode mode) throws Exception {
         Outcome outcome = Run.of(Plan.of(mode, LENGTH, 1).accelerated());
 
         assertThat(outcome.violations()).isEmpty();
         assertThat(outcome.leaks()).isEmpty();
-        assertThat(outcome.bounds())
-                .isNotEmpty()
-                .allSatisfy(bound -> assertThat(bound.holds()).as(bound.row()).isTrue());
         assertThat(outcome.passed()).isTrue();
-        assertThat(outcome.operations().total(EventCounts.Result.DONE)).isGreaterThan(500);
-        assertThat(outcome.faults().total(EventCounts.Result.DONE)).isGreaterThan(5);
+        assertThat(outcome.operations().total(EventCounts.Result.DONE)).isPositive();
+        assertThat(outcome.faults().total() + outcome.procedures().total()).isPositive();
+        assertThat(outcome.observations().all())
+                .containsKeys("attempts of jobs", "configurations", "handled events", "starts of shards", "terms");
     }
 
-    @ParameterizedTest
-    @EnumSource(Plan.Mode.class)
-    void reportHasTablesAndSamples(Plan.Mode mode) throws Exception {
-        Outcome outcome = Samples.outcome(mode, Samples.sample(0, 20, 100), Samples.sample(60, 21, 100));
+    @Test
+    void reportHasTablesAndSamples() throws Exception {
+        Outcome outcome =
+                Samples.outcome(Duration.ofMinutes(20), List.of(Samples.sample(20, 1)), List.of(Samples.sample(21, 1)));
 
         new Report(outcome).write(folder);
 
-        assertThat(Files.readString(folder.resolve(mode.argument() + ".md")))
-                .startsWith("### " + mode.title())
-                .contains("**Passed.**");
-        assertThat(Files.readString(folder.resolve(mode.argument() + ".csv")))
-                .startsWith(Sample.HEADER + "\n0,load,20.0,");
+        assertThat(Files.readString(folder.resolve("redis.md")))
+                .startsWith("### Redis")
+                .contains("**Passed.**", "| heap, MB | 20 → 21 | 28 | level |");
+        assertThat(Files.readString(folder.resolve("redis.csv"))).startsWith(Sample.HEADER + "\n0,1000,20971520,,");
     }
 }

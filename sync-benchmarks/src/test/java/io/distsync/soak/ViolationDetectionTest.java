@@ -10,6 +10,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the soak checks detect each kind of violation. */
@@ -19,17 +20,44 @@ class ViolationDetectionTest {
 
     @Test
     void detectsResourceGrowth() {
-        Sample first = Samples.sample(0, 20, 100);
+        List<Sample> first = List.of(Samples.sample(20, 1));
 
-        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 27, 100))
-                        .passed())
+        assertThat(passes(20, first, List.of(Samples.sample(27, 1)))).isTrue();
+        assertThat(passes(20, first, List.of(Samples.sample(29, 1)))).isFalse();
+        assertThat(passes(19, first, List.of(Samples.sample(29, 1))))
+                .as("a run that is too short to level off")
                 .isTrue();
-        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 29, 100))
-                        .passed())
+    }
+
+    @Test
+    void comparesThePeaksOfTheDiskAndTheIdleValuesOfTheHeap() {
+        List<Sample> first = List.of(Samples.sample(20, 40), Samples.sample(20, 2));
+
+        assertThat(passes(20, first, List.of(Samples.sample(90, 2), Samples.sample(20, 45))))
+                .isTrue();
+        assertThat(passes(20, first, List.of(Samples.sample(20, 80), Samples.sample(20, 2))))
                 .isFalse();
-        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 20, 101))
-                        .passed())
-                .isFalse();
+    }
+
+    private static boolean passes(int minutes, List<Sample> firstHalf, List<Sample> secondHalf) {
+        return Samples.outcome(Duration.ofMinutes(minutes), firstHalf, secondHalf)
+                .passed();
+    }
+
+    @Test
+    void detectsSkippedAndReorderedSteps() {
+        assertThat(progress(false, 7, 8, 8, 9)).isEmpty();
+        assertThat(progress(false, 7, 9)).singleElement().asString().endsWith("is at 9 after 7");
+        assertThat(progress(false, 7, 8, 7)).hasSize(1);
+        assertThat(progress(true, 7, 8, 7, 9)).isEmpty();
+        assertThat(progress(true, 7, 8, 7, 10)).hasSize(1);
+    }
+
+    private static List<String> progress(boolean replays, long... steps) {
+        Violations violations = new Violations();
+        Progress progress = new Progress(violations, "The job", replays);
+        LongStream.of(steps).forEach(step -> progress.reach("a", step));
+        return violations.reasons();
     }
 
     @Test
@@ -80,9 +108,10 @@ class ViolationDetectionTest {
         for (int i = 0; i < 5; i++) {
             sum.begin();
         }
-        sum.acknowledge();
-        sum.acknowledge();
-        sum.markNotApplied();
+        sum.end(EventCounts.Result.DONE);
+        sum.end(EventCounts.Result.DONE);
+        sum.end(EventCounts.Result.NOT_APPLIED);
+        sum.end(EventCounts.Result.UNKNOWN);
 
         assertThat(sum.check(() -> 1)).isNotNull();
         assertThat(sum.check(() -> 2)).isNull();

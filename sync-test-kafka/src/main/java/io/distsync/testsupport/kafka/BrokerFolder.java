@@ -81,6 +81,10 @@ record BrokerFolder(Path root, int port, String clusterId) {
         return root.resolve("server.properties");
     }
 
+    Path data() {
+        return root.resolve("data");
+    }
+
     String bootstrapServers() {
         return "127.0.0.1:" + port;
     }
@@ -95,7 +99,7 @@ record BrokerFolder(Path root, int port, String clusterId) {
         all.setProperty("controller.quorum.voters", port + "@" + controller);
         all.setProperty("listeners", client + ",CONTROLLER://" + controller);
         all.setProperty("advertised.listeners", client);
-        all.setProperty("log.dirs", root.resolve("data").toString());
+        all.setProperty("log.dirs", data().toString());
         for (String property : properties) {
             int equals = property.indexOf('=');
             if (equals < 1) {

@@ -96,6 +96,11 @@ public final class KafkaProcess implements KafkaBroker {
         return folder.bootstrapServers();
     }
 
+    /** Returns the directory that has a subdirectory for each partition. */
+    public Path dataDirectory() {
+        return folder.data();
+    }
+
     @Override
     public int port() {
         return folder.port();

@@ -8,7 +8,7 @@ import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.semaphore.Permit;
 import io.distsync.soak.Holders.Holder;
-import io.distsync.soak.Worker.Job;
+import io.distsync.soak.Worker.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** The workload for locks, semaphores, counters, elections and the registry. */
-final class RecipeWorkload {
+final class CoordinationWorkload {
 
     private static final LockOptions EXCLUSIVE = LockOptions.defaults().withLease(Node.LEASE);
 
@@ -26,25 +26,25 @@ final class RecipeWorkload {
     private final Random random;
     private final DeferredCloser closer;
 
-    RecipeWorkload(RunContext context, Node node, Random random, DeferredCloser closer) {
+    CoordinationWorkload(RunContext context, Node node, Random random, DeferredCloser closer) {
         this.context = context;
         this.node = node;
         this.random = random;
         this.closer = closer;
     }
 
-    List<Job> jobs() {
+    List<Action> actions() {
         return List.of(
-                new Job(8, () -> lock(Names.lock(random.nextInt(Names.LOCKS)))),
-                new Job(4, () -> guarded(random.nextInt(Names.GUARDED))),
-                new Job(4, () -> shared(Names.sharedLock(random.nextInt(Names.SHARED_LOCKS)))),
-                new Job(6, () -> permit(Names.semaphore(random.nextInt(Names.SEMAPHORES)))),
-                new Job(5, () -> increment(Names.counter(random.nextInt(Names.COUNTERS)))),
-                new Job(4, this::leasedCounter),
-                new Job(1, this::resign),
-                new Job(2, this::update),
-                new Job(2, this::register),
-                new Job(3, this::lookUp));
+                new Action(8, () -> lock(Names.lock(random.nextInt(Names.LOCKS)))),
+                new Action(4, () -> guarded(random.nextInt(Names.GUARDED))),
+                new Action(4, () -> shared(Names.sharedLock(random.nextInt(Names.SHARED_LOCKS)))),
+                new Action(6, () -> permit(Names.semaphore(random.nextInt(Names.SEMAPHORES)))),
+                new Action(5, () -> increment(Names.counter(random.nextInt(Names.COUNTERS)))),
+                new Action(4, this::leasedCounter),
+                new Action(1, this::resign),
+                new Action(2, this::update),
+                new Action(2, this::register),
+                new Action(3, this::lookUp));
     }
 
     private Duration randomTimeout() {
