@@ -7,10 +7,13 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
-/** Reports every error that the library logs as a violation, because no injected fault should cause an error log. */
+/** Reports every error that the library logs as a violation, except for the one that a fault can cause. */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
     private static final String LIBRARY = "io.distsync";
+
+    /** A node that stops during an outage cannot deliver its evictions, and says so. */
+    private static final String EXPECTED = "sync.cache.invalidations_lost";
 
     private final Violations violations;
     private final Logger logger = (Logger) LoggerFactory.getLogger(LIBRARY);
@@ -33,13 +36,18 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getLevel().isGreaterOrEqual(Level.ERROR)) {
+        if (event.getLevel().isGreaterOrEqual(Level.ERROR) && !isExpected(event)) {
             String thrown = event.getThrowableProxy() == null
                     ? ""
                     : ": " + Objects.requireNonNull(event.getThrowableProxy()).getClassName() + ", "
                             + event.getThrowableProxy().getMessage();
             violations.report("The library logged an error: " + event.getFormattedMessage() + thrown);
         }
+    }
+
+    private static boolean isExpected(ILoggingEvent event) {
+        return event.getKeyValuePairs() != null
+                && event.getKeyValuePairs().stream().anyMatch(pair -> EXPECTED.equals(pair.value));
     }
 
     @Override

@@ -12,6 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Samples the resource use of this process and of the store. */
 final class Sampler {
@@ -22,8 +26,10 @@ final class Sampler {
     private static final Pattern JVM_THREADS = Pattern.compile("process reaper|Common-Cleaner|ForkJoinPool.commonPool"
             + "|Attach Listener|Signal Dispatcher|CompletableFutureDelayScheduler|Cleaner-0|timer[0-7]$");
 
+    private static final Logger log = LoggerFactory.getLogger(Sampler.class);
+
     private static final String LIBRARY_PREFIX = "distsync-";
-    private static final int COLLECTIONS = 3;
+    private static final int HISTOGRAM_LINES = 22;
 
     private final RunContext context;
     private final RunningNodes nodes;
@@ -39,7 +45,7 @@ final class Sampler {
         return sample(new EnumMap<>(Resource.class));
     }
 
-    /** Also collects the garbage, and counts the contents of the store. */
+    /** Also measures the heap, and counts the contents of the store. */
     Sample whileIdle() {
         Map<Resource, Long> use = new EnumMap<>(Resource.class);
         context.repeat("the store lists its topics", () -> {
@@ -49,14 +55,36 @@ final class Sampler {
                     Resource.ENTRIES,
                     topics.stream().mapToLong(TopicDetails::entries).sum());
         });
-        for (int i = 0; i < COLLECTIONS; i++) {
-            RunContext.pause(Duration.ofMillis(20)); // gives reference processing time to run
-            System.gc();
-        }
-        use.put(
-                Resource.HEAP,
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        use.put(Resource.HEAP, liveHeap());
         return sample(use);
+    }
+
+    /**
+     * Returns the size of the reachable objects, and logs their largest classes. Without {@code -XX:MarkSweepDeadRatio=0}, a
+     * collector may leave gaps of up to 5 % of the heap, which count as {@code int} arrays.
+     */
+    private static long liveHeap() {
+        System.gc(); // lets the cleaners run before the count
+        RunContext.pause(Duration.ofMillis(100));
+        String histogram = classHistogram();
+        log.info(
+                "The largest classes:\n{}",
+                histogram.lines().limit(HISTOGRAM_LINES).collect(Collectors.joining("\n")));
+        String total = histogram.strip();
+        return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
+    }
+
+    private static String classHistogram() {
+        try {
+            return (String) ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {new String[0]},
+                            new String[] {String[].class.getName()});
+        } catch (JMException e) {
+            throw new IllegalStateException("This JVM has no class histogram", e);
+        }
     }
 
     private Sample sample(Map<Resource, Long> use) {
