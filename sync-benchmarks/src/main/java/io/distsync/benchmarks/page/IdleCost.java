@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What one node uses while nothing happens. Its JVM has just run the listener workload.
+ * The resource use of an idle node. The node delivers one update to a listener before the measurement begins.
  *
  * @param cpuMillis the processor time per second
  * @param threads the threads, or -1 for a server that is no JVM
