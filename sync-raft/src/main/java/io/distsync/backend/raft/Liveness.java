@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Liveness {
 
-    /* Threads. Confined to the event loop, except for the accessors. */
+    /* Threads. Confined to the event loop, except for the accessors and expectStop(). */
 
     private static final Logger log = LoggerFactory.getLogger(Liveness.class);
 
@@ -28,6 +28,7 @@ final class Liveness {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean connected;
     private volatile @Nullable Outage outage;
+    private volatile boolean stopping;
     private boolean probing;
     private long nextProbeNanos;
 
@@ -52,6 +53,11 @@ final class Liveness {
     /** Completes when the member is up to date for the first time. */
     CompletableFuture<Void> ready() {
         return ready;
+    }
+
+    /** Announces that the member stops. The probes that fail from now on are no reason for a warning. */
+    void expectStop() {
+        stopping = true;
     }
 
     void tick(long nowNanos) {
@@ -95,7 +101,7 @@ final class Liveness {
                 earlier == null ? clock.instant().minus(settings.requestTimeout()) : earlier.since(), reason);
         connected = false;
         if (earlier == null) {
-            if (ready.isDone()) {
+            if (ready.isDone() && !stopping) {
                 RaftLogEvent.MAJORITY_LOST
                         .on(log)
                         .log("Raft member '{}' reaches no majority: {}", settings.name(), reason);

@@ -198,6 +198,7 @@ final class RaftNode implements AutoCloseable {
                 appender;
                 store;
                 supervisor) {
+            store.liveness().expectStop();
             changes.close();
             waitAtMost(settings.electionTimeout().multipliedBy(3), router.handOver());
         } finally {
