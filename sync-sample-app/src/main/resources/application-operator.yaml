@@ -14,3 +14,5 @@ management:
       show-values: always
     syncbackup:
       access: unrestricted
+    syncraft:
+      access: unrestricted
