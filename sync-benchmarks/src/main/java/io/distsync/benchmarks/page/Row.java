@@ -23,7 +23,7 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
     private static final String EVENTS = "Event appends";
 
     static final List<Row> ALL = List.of(
-            of(HOT_KEY, "Redis", "hot-key", "GET and script", "Redisson"),
+            of(HOT_KEY, "Redis", "hot-key", "GET and script", "script", "Redisson"),
             of(HOT_KEY, "Kafka", "kafka-hot-key", "script and send"),
             of(HOT_KEY, "PostgreSQL", "postgres-0ms-hot-key", "FOR UPDATE"),
             of(HOT_KEY, "Raft", "raft-hot-key", "etcd"),

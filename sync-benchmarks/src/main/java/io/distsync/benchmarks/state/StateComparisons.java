@@ -44,7 +44,7 @@ public final class StateComparisons {
                         "hot-key",
                         "50 threads update a state",
                         Metric.RATE,
-                        run(hotKey, REDIS, GET_AND_SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
+                        run(hotKey, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
                 new Comparison(
                         "hot-key-nodes",
                         "4 nodes × 4 threads",
