@@ -192,13 +192,17 @@ final class TestCluster implements AutoCloseable {
     }
 
     List<File> files(String name, String pattern) {
-        try (Stream<Path> paths = Files.walk(directory(name))) {
-            return paths.map(Path::toFile)
-                    .filter(file -> file.getName().matches(pattern))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return walk(directory(name).toFile())
+                .filter(file -> file.getName().matches(pattern))
+                .toList();
+    }
+
+    /** Unlike {@link Files#walk}, this does not fail if a running member deletes a file meanwhile. */
+    private static Stream<File> walk(File file) {
+        File[] children = file.listFiles();
+        return Stream.concat(
+                Stream.of(file),
+                children == null ? Stream.empty() : Stream.of(children).flatMap(TestCluster::walk));
     }
 
     Path openSegmentFile(String name) {
