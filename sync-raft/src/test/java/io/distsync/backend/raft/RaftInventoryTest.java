@@ -21,6 +21,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
@@ -120,8 +121,7 @@ class RaftInventoryTest {
         try {
             for (int move = 0; move < 6; move++) {
                 String successor = CLUSTER.others(CLUSTER.leader()).get(move % 2);
-                kind("a").perform(offered("a", successor, "lead"));
-                assertThat(CLUSTER.leader()).isEqualTo(successor);
+                moveLeaderTo(successor);
                 long before = commits.get();
                 eventually()
                         .until(() ->
@@ -209,6 +209,16 @@ class RaftInventoryTest {
             answer(leader.takeSnapshot(leader.status().name(), leader.status().term()));
             assertThat(leader.status().snapshotIndex()).isNotNegative();
         }
+    }
+
+    /** Under load, another member can win the election. The move then reports an unknown outcome, and is repeated. */
+    private static void moveLeaderTo(String successor) {
+        eventually().ignoreException(OutcomeUnknownException.class).untilAsserted(() -> {
+            if (!CLUSTER.leader().equals(successor)) {
+                kind("a").perform(offered("a", successor, "lead"));
+            }
+            assertThat(CLUSTER.leader()).isEqualTo(successor);
+        });
     }
 
     private static List<Object> states(ResourceKind kind) {
