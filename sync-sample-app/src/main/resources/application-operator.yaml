@@ -1,4 +1,4 @@
-# Lets the console at /actuator/syncconsole show values, take actions and download backups:
+# Lets the console at /actuator/syncconsole show values, take actions and download backups. It also opens syncraft:
 #   --spring.profiles.active=operator
 # The sample has no login, so this profile accepts connections only from this machine. A real application uses Spring Security.
 server:
