@@ -284,8 +284,7 @@ abstract class SubscriptionCases {
             configured.apply(mutations.toArray(Mutation[]::new));
         }
 
-        // Without a limit, an in-memory writer outruns the subscriber on a busy machine.
-        try (Workers writer = Workers.repeat(20_000, i -> {
+        try (Workers writer = Workers.repeat(i -> {
             String key = "k" + (i * 37 % 2_500);
             configured.apply(i % 2 == 0 ? Mutation.delete(key) : putText(key, "new"), Mutation.add("counter", 1));
         })) {

@@ -18,6 +18,9 @@ final class Workers implements AutoCloseable {
         void run(int worker) throws Exception;
     }
 
+    /** Without a limit, an in-memory writer can outrun the readers and fill the heap. */
+    private static final int MAX_REPETITIONS = 10_000;
+
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final List<FutureTask<Void>> tasks = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
@@ -40,16 +43,11 @@ final class Workers implements AutoCloseable {
         return workers;
     }
 
-    /** Starts one worker that repeats the step with an increasing index until it is stopped. */
+    /** Starts one worker that repeats the step with an increasing index until it is stopped or reaches the limit. */
     static Workers repeat(Task step) {
-        return repeat(Integer.MAX_VALUE, step);
-    }
-
-    /** Starts one worker that repeats the step with an increasing index, up to the given number of times. */
-    static Workers repeat(int times, Task step) {
         Workers workers = new Workers();
         FutureTask<Void> future = new FutureTask<>(() -> {
-            for (int i = 0; i < times && !workers.stopped.get(); i++) {
+            for (int i = 0; i < MAX_REPETITIONS && !workers.stopped.get(); i++) {
                 step.run(i);
             }
             return null;
