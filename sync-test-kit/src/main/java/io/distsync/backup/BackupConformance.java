@@ -22,6 +22,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.config.ConfigChange;
 import io.distsync.event.Accounts;
+import io.distsync.event.CommitGate;
 import io.distsync.event.EventHandler;
 import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.Expected;
@@ -39,7 +40,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -71,6 +71,8 @@ public abstract class BackupConformance {
 
     /** Closed in reverse order. */
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    private final CommitGate gate = new CommitGate();
 
     private ServiceFixture fixture;
     private Path file;
@@ -120,7 +122,7 @@ public abstract class BackupConformance {
     }
 
     private Shop start(SyncBackend store) {
-        return closing(new Shop(fixture.configure(SyncService.builder(store))));
+        return closing(new Shop(fixture.configure(SyncService.builder(store)).tracing(gate)));
     }
 
     private void move(Stores stores) throws IOException {
@@ -206,7 +208,7 @@ public abstract class BackupConformance {
         old.events.trim(old.events.position());
         old.book("deleted", 7);
         old.events.deleteStream("deleted", Expected.any());
-        long shared = appendUntilStreamsShareChunks(old, new DirectStore(stores.source()));
+        long shared = appendToSharedChunks(old, new DirectStore(stores.source()));
         EventHandler handler = old.events
                 .handler("mail", EventHandlerOptions.after(old.events.position()), (event, run) -> {})
                 .start(old.elections);
@@ -259,18 +261,15 @@ public abstract class BackupConformance {
                 .doesNotContainNull();
     }
 
-    /** Returns the number of appended events, each of which has the amount 1. */
-    private static long appendUntilStreamsShareChunks(Shop shop, DirectStore store) {
-        long count = 0;
-        do {
-            List<CompletableFuture<?>> appends = new ArrayList<>();
-            for (int i = 0; i < 96; i++, count++) {
-                appends.add(shop.events.appendAsync("busy" + i % 8, Expected.any(), Accounts.booked(1)));
-            }
-            appends.forEach(CompletableFuture::join);
-        } while (store.entries("events:accounts").stream()
-                .noneMatch(entry -> entry.key().startsWith("g")));
-        return count;
+    /** Appends to busy streams, which then share their chunks. Returns the sum of the amounts. */
+    private long appendToSharedChunks(Shop shop, DirectStore store) {
+        List<String> streams = List.of("busy0", "busy1", "busy2", "busy3");
+        int commits = 8;
+        for (int i = 0; i < commits; i++) {
+            gate.append(shop.events, streams, stream -> Accounts.booked(1));
+        }
+        assertThat(store.entries("events:accounts")).extracting(Entry::key).anyMatch(key -> key.startsWith("g"));
+        return (long) commits * streams.size();
     }
 
     @ParameterizedTest
