@@ -107,6 +107,7 @@ abstract class DeliveryCases {
                 RecordingSubscriber subscriber = i % 2 == 0
                         ? configured.follow(Version.ABSENT, Scope.entries())
                         : configured.follow(configured.head(), Scope.log());
+                subscriber.awaitState(FeedState.CURRENT); // a late snapshot could include all writes of the round
                 permits.release(50);
                 subscriber.await("a change", () -> !subscriber.changes().isEmpty());
                 subscriber.close();
