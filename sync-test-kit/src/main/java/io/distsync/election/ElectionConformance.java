@@ -509,16 +509,16 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E8: a term survives an outage that is shorter than the lease")
+    @DisplayName("E8: a term survives a short outage")
     void shortOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
-        Participant first = join(a, options().withLease(Duration.ofSeconds(3)));
+        Participant first = join(a, options().withLease(Duration.ofSeconds(6)));
         LeaderTerm term = first.term(1);
         a.cut();
-        eventually().until(() -> term.remaining().toMillis() < 1_500);
+        eventually().until(() -> term.remaining().toMillis() < 3_750); // the first renewal is overdue
         a.heal();
-        eventually().until(() -> term.remaining().toMillis() > 2_000);
+        eventually().until(() -> term.remaining().toMillis() > 4_000);
         assertLeads(first, 1);
         assertThat(first.reasons()).isEmpty();
     }

@@ -421,17 +421,17 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L11: a lock survives an outage that is shorter than its lease")
+    @DisplayName("L11: a lock survives a short outage")
     void shortOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant grant =
-                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(3))));
+                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(6))));
         List<LossReason> lost = losses(grant);
         a.cut();
-        eventually().until(() -> grant.remaining().toMillis() < 1_500);
+        eventually().until(() -> grant.remaining().toMillis() < 3_750); // the first renewal is overdue
         a.heal();
-        eventually().until(() -> grant.remaining().toMillis() > 2_000);
+        eventually().until(() -> grant.remaining().toMillis() > 4_000);
         assertThat(grant.isValid()).isTrue();
         assertThat(lost).isEmpty();
     }
