@@ -113,7 +113,7 @@ class RaftStateTest {
                                 Selection.none(),
                                 everything));
             }
-            IntStream.range(0, 8).forEach(i -> apply(member, commit(member, Mutation.put("key" + i, LARGE))));
+            IntStream.range(0, 8).forEach(i -> putUntilAdmitted(member, "key" + i));
             IntStream.range(0, 8).forEach(i -> apply(member, commit(member, Mutation.delete("key" + i))));
             assertThatThrownBy(() -> apply(member, commit(member, Mutation.put("key", LARGE))))
                     .isInstanceOf(RejectedException.class);
@@ -166,13 +166,23 @@ class RaftStateTest {
         }
     }
 
+    /** Retries, because the previous commit keeps its reservation of the quota until shortly after its reply. */
+    private static void putUntilAdmitted(RaftSyncBackend member, String key) {
+        eventually()
+                .ignoreException(RejectedException.class)
+                .untilAsserted(() -> apply(member, commit(member, Mutation.put(key, LARGE))));
+    }
+
     /** Writes ever smaller values until not even an empty one fits. */
     private static void fill(RaftSyncBackend member) {
         for (int bytes : new int[] {100_000, 5_000, 0}) {
             Mutation put = Mutation.putSequential("", Payload.ofBytes(new byte[bytes]), LeaseRule.none());
-            assertThatThrownBy(() -> IntStream.range(0, 30).forEach(i -> apply(member, commit(member, put))))
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContainingAll("'topic'", "quota of " + QUOTA);
+            eventually().untilAsserted(() -> {
+                assertThatThrownBy(() -> IntStream.range(0, 30).forEach(i -> apply(member, commit(member, put))))
+                        .isInstanceOf(RejectedException.class)
+                        .hasMessageContainingAll("'topic'", "quota of " + QUOTA);
+                assertThat(QUOTA - member.statistics().stateBytes()).isLessThanOrEqualTo(bytes + 400L);
+            });
         }
     }
 }
