@@ -42,6 +42,9 @@ final class ClusterTopology implements Topology {
     private static final Duration REFRESH_DELAY = Duration.ofMillis(100);
     private static final Duration OUTAGE_REFRESH_INTERVAL = Duration.ofMillis(500);
 
+    /** The time for which a read prevents the next one. A server that stops during a read delays it for a minute by default. */
+    private static final Duration MAX_REFRESH_WAIT = Duration.ofSeconds(2);
+
     private final RedisClusterClient client;
     private final RedisURI template;
     private final Function<RedisURI, Server> serverFactory;
@@ -55,6 +58,10 @@ final class ClusterTopology implements Topology {
     private volatile Map<String, Server> servers = Map.of();
     private volatile @Nullable Throwable refreshFailure;
     private volatile boolean closed;
+
+    // The numbers of the newest started read and of the newest finished read. Only the scheduler thread uses them.
+    private long startedRefresh;
+    private long finishedRefresh;
 
     /**
      * Creates a topology that is not started yet.
@@ -115,19 +122,31 @@ final class ClusterTopology implements Topology {
     }
 
     private void refreshNow() {
-        CompletionStage<Void> reading = Failures.capture(client::refreshPartitionsAsync);
-        reading.whenComplete((done, failure) -> scheduler.schedule(
-                () -> {
-                    refreshing.set(false);
-                    if (failure == null) {
-                        refreshFailure = null;
-                        applySlotMap(client.getPartitions());
-                    } else {
-                        onRefreshFailure(Failures.unwrap(failure));
-                    }
-                    initialized.complete(null);
-                },
-                Duration.ZERO));
+        long number = ++startedRefresh;
+        scheduler.schedule(() -> allowNextRefresh(number), MAX_REFRESH_WAIT);
+        Failures.capture(client::refreshPartitionsAsync)
+                .whenComplete((done, failure) -> scheduler.schedule(() -> onRefreshed(number, failure), Duration.ZERO));
+    }
+
+    private void allowNextRefresh(long number) {
+        if (number == startedRefresh && number > finishedRefresh) {
+            refreshing.set(false);
+        }
+    }
+
+    private void onRefreshed(long number, @Nullable Throwable failure) {
+        if (number < finishedRefresh) {
+            return;
+        }
+        allowNextRefresh(number);
+        finishedRefresh = number;
+        if (failure == null) {
+            refreshFailure = null;
+            applySlotMap(client.getPartitions());
+        } else {
+            onRefreshFailure(Failures.unwrap(failure));
+        }
+        initialized.complete(null);
     }
 
     private void onRefreshFailure(Throwable failure) {
