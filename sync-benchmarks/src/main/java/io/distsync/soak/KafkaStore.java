@@ -4,11 +4,13 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.testsupport.kafka.KafkaProcess;
 import io.distsync.testsupport.net.FaultProxy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.utils.AppInfoParser;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /** A Kafka broker beside Redis. */
 final class KafkaStore implements Store {
@@ -25,7 +27,17 @@ final class KafkaStore implements Store {
 
     @Override
     public String description() {
-        return "Kafka " + AppInfoParser.getVersion() + " and " + redis.description();
+        return "Kafka " + kafkaVersion() + " and " + redis.description();
+    }
+
+    /** Kafka's own reader of this file is internal, and its package differs between versions. */
+    private static String kafkaVersion() {
+        try {
+            return PropertiesLoaderUtils.loadAllProperties("kafka/kafka-version.properties")
+                    .getProperty("version", "of unknown version");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
