@@ -47,6 +47,15 @@ public record BackendInfo(
      */
     public static final String QUOTA_BYTES = "quotaBytes";
 
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares that a request may succeed although {@link
+     * #unreachableSince} is set: its first connection attempt is still running, or only some of its servers are down. The first
+     * read of a view then waits for the store. The value is {@code true}.
+     *
+     * @since 0.3.0
+     */
+    public static final String MAY_RESPOND = "mayRespond";
+
     public BackendInfo {
         if (maxPayloadBytes < 1) {
             throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + maxPayloadBytes);

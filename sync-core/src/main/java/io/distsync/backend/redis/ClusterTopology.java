@@ -228,6 +228,11 @@ final class ClusterTopology implements Topology {
     }
 
     @Override
+    public boolean mayRespond() {
+        return !initialized.isDone() || servers.values().stream().anyMatch(Server::mayRespond);
+    }
+
+    @Override
     public Map<String, String> details() {
         Map<String, String> details = new LinkedHashMap<>();
         Map<String, Server> all = servers;

@@ -308,7 +308,11 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     public BackendInfo info() {
         Map<String, String> details = new HashMap<>(topology.details());
         details.put(BackendInfo.EVENT_CAPACITY, Long.toString(EVENT_CAPACITY));
-        return new BackendInfo("redis", true, maxPayloadBytes, topology.unreachableSince(), details);
+        Instant unreachableSince = topology.unreachableSince();
+        if (unreachableSince != null && topology.mayRespond()) {
+            details.put(BackendInfo.MAY_RESPOND, "true");
+        }
+        return new BackendInfo("redis", true, maxPayloadBytes, unreachableSince, details);
     }
 
     @Override

@@ -208,6 +208,13 @@ final class SentinelTopology implements Topology {
     }
 
     @Override
+    public boolean mayRespond() {
+        boolean starting = !initialized.isDone();
+        Server current = server;
+        return current == null ? starting : current.mayRespond();
+    }
+
+    @Override
     public Map<String, String> details() {
         Map<String, String> details = new LinkedHashMap<>();
         Server current = server;

@@ -80,6 +80,11 @@ final class Server {
         return sessions.unreachableSince();
     }
 
+    /** Returns whether the server is connected, or has not finished its first connection attempt. */
+    boolean mayRespond() {
+        return sessions.mayRespond();
+    }
+
     /** Returns the version and settings of the server, or the reason for a rejection. The result has no secrets. */
     Map<String, String> details() {
         Session session = sessions.current();

@@ -109,6 +109,10 @@ final class SessionManager implements Heartbeat.Listener {
         return unreachableSince;
     }
 
+    boolean mayRespond() {
+        return lastFailure == null && closed == null;
+    }
+
     /** Returns an exception that explains why there is no session. */
     NotAppliedException unavailable() {
         return Failures.ofServer(name, lastFailure);

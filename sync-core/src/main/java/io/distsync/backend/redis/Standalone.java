@@ -43,6 +43,11 @@ final class Standalone implements Topology {
     }
 
     @Override
+    public boolean mayRespond() {
+        return server.mayRespond();
+    }
+
+    @Override
     public Map<String, String> details() {
         return server.details();
     }

@@ -45,6 +45,9 @@ interface Topology {
     @Nullable
     Instant unreachableSince();
 
+    /** Returns whether any server is connected, or has not finished its first connection attempt. */
+    boolean mayRespond();
+
     /** Returns the settings that matter to operators. The result has no secrets. */
     Map<String, String> details();
 

@@ -27,6 +27,10 @@ public enum LogEvent implements DocumentedLogEvent {
     PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a bug in the library; the affected calls fail"),
     HANDLE_NOT_CLOSED("sync.handle.not_closed", Level.ERROR, "a handle failed to close during shutdown"),
     VIEW_RESET("sync.view.reset", Level.WARN, "history was lost, rewound or trimmed; listeners are reset"),
+    VIEW_NOT_LOADED(
+            "sync.view.not_loaded",
+            Level.WARN,
+            "a read could not wait for the first load of its view; the line gives the reason"),
     VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
     TYPE_MUTABLE(
             "sync.type.mutable",

@@ -76,6 +76,11 @@ class DueSlotsTest {
         }
 
         @Override
+        public boolean mayRespond() {
+            return false;
+        }
+
+        @Override
         public Map<String, String> details() {
             return Map.of();
         }

@@ -1,0 +1,214 @@
+package io.distsync.internal.context;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.EventLoops;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.time.TimeSource;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The wait of a view's first read for the view's first contents. The view calls {@link #await} before each read, and {@link
+ * #loaded} after it has published the contents.
+ *
+ * <p>A view waits once: after the timeout, or after a read has found the store unreachable, no read waits again. A read on an
+ * event loop or on an interrupted thread returns immediately, and other threads still wait.
+ */
+public final class FirstLoad {
+
+    /*
+     * Threads. Any thread may call any method. The monitor guards the fields that are not volatile, and is never held during
+     * a wait. loaded() and close() run no foreign code, so a view may call them under its lock. It must not hold that lock
+     * during await().
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(FirstLoad.class);
+
+    /** A backend does not announce that its first connection has failed, so a waiting thread polls. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int MAX_REPORTED_VIEWS = 100;
+
+    /** The reasons for a read of a view that has not loaded. */
+    private enum Reason {
+        EVENT_LOOP("an event loop must not wait. Open the view asynchronously, and read it when the future completes"),
+        INTERRUPTED("the thread was interrupted"),
+        UNREACHABLE(
+                "the store is unreachable. The view loads when the store returns; check its status before you rely on it"),
+        TIMEOUT(
+                "it did not load within sync.timeout. Check the store, raise the timeout, or open the view asynchronously");
+
+        private final String explanation;
+
+        Reason(String explanation) {
+            this.explanation = explanation;
+        }
+    }
+
+    private record Report(Reason reason, String kind, String name) {}
+
+    /** The reports of each service, which its dispatcher identifies. An application may open a view for each request. */
+    private static final Map<Dispatcher, Set<Report>> REPORTS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final ServiceContext context;
+    private final String kind;
+    private final String name;
+
+    private volatile boolean waitIsOver;
+    private boolean loaded;
+    private boolean closed;
+    private boolean reported;
+
+    /** Completes when the view has loaded or is closed. Exists only while somebody waits. */
+    private @Nullable CompletableFuture<Void> ended;
+
+    /** Creates the wait for the view that messages call, for example, {@code topic 'flags'}. */
+    public FirstLoad(ServiceContext context, String kind, String name) {
+        this.context = context;
+        this.kind = kind;
+        this.name = name;
+    }
+
+    /** Reports that the view shows contents from the store. Further calls have no effect. */
+    public synchronized void loaded() {
+        loaded |= !closed;
+        end();
+    }
+
+    /** Reports that the view will not load any more. Waiting reads return without a warning. */
+    public synchronized void close() {
+        closed = true;
+        end();
+    }
+
+    private void end() {
+        waitIsOver = true;
+        if (ended != null) {
+            ended.complete(null);
+            ended = null;
+        }
+    }
+
+    /** Returns whether the view has loaded. */
+    public synchronized boolean isLoaded() {
+        return loaded;
+    }
+
+    private synchronized CompletableFuture<Void> whenEnded() {
+        if (loaded || closed) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (ended == null) {
+            ended = new CompletableFuture<>();
+        }
+        return ended;
+    }
+
+    /**
+     * Returns a new future that yields the argument once the view has loaded. It completes on the dispatcher and has no
+     * timeout. It fails with {@link ServiceClosedException} if the view closes first.
+     */
+    public <V> CompletableFuture<V> whenLoaded(V view) {
+        if (isLoaded()) {
+            return CompletableFuture.completedFuture(view);
+        }
+        CompletableFuture<V> result = new CompletableFuture<>();
+        var unused = whenEnded().thenRunAsync(() -> settle(result, view), context.dispatcher()::complete);
+        return result;
+    }
+
+    private <V> void settle(CompletableFuture<V> result, V view) {
+        if (isLoaded()) {
+            result.complete(view);
+        } else {
+            result.completeExceptionally(
+                    new ServiceClosedException("the view of " + describe() + " was closed before it had loaded"));
+        }
+    }
+
+    /** Waits until the view has loaded, or logs why it cannot. Keeps the interrupt flag. Later calls cost one volatile read. */
+    public void await() {
+        if (!waitIsOver) {
+            awaitOrReport();
+        }
+    }
+
+    private void awaitOrReport() {
+        Reason reason = EventLoops.includes(Thread.currentThread()) ? Reason.EVENT_LOOP : block();
+        if (reason != null && giveUp(reason) && isNew(new Report(reason, kind, name))) {
+            LogEvent.VIEW_NOT_LOADED
+                    .on(log)
+                    .log(
+                            "The view of {} was read before it had loaded, so the result may differ from the store: {}",
+                            describe(),
+                            reason.explanation);
+        }
+    }
+
+    /** Returns why this thread stopped waiting, or {@code null} if the wait is over. */
+    private @Nullable Reason block() {
+        CompletableFuture<Void> end = whenEnded();
+        long deadlineNanos = context.deadlineNanos();
+        TimeSource system = TimeSource.system(); // The service's clock may stand still in a test.
+        long systemDeadlineNanos = system.nanos() + context.settings().timeout().toNanos();
+        while (!waitIsOver) {
+            if (isDown(context.backend().info())) {
+                return Reason.UNREACHABLE;
+            }
+            long remainingNanos =
+                    Math.min(deadlineNanos - context.time().nanos(), systemDeadlineNanos - system.nanos());
+            if (remainingNanos <= 0) {
+                return Reason.TIMEOUT;
+            }
+            try {
+                end.get(Math.min(remainingNanos, POLL_NANOS), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return Reason.INTERRUPTED;
+            } catch (TimeoutException | ExecutionException notYet) {
+                log.trace("Still waiting for {} '{}'", kind, name);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isDown(BackendInfo store) {
+        return store.unreachableSince() != null && !store.details().containsKey(BackendInfo.MAY_RESPOND);
+    }
+
+    /** Returns whether this is the view's first read without contents. */
+    private synchronized boolean giveUp(Reason reason) {
+        boolean first = !waitIsOver && !reported;
+        reported = true;
+        if (reason == Reason.UNREACHABLE || reason == Reason.TIMEOUT) {
+            waitIsOver = true;
+        }
+        return first;
+    }
+
+    private boolean isNew(Report report) {
+        Set<Report> earlier = REPORTS.computeIfAbsent(context.dispatcher(), service -> new HashSet<>());
+        synchronized (earlier) {
+            long alike = earlier.stream()
+                    .filter(each -> each.reason == report.reason)
+                    .count();
+            return alike < MAX_REPORTED_VIEWS && earlier.add(report);
+        }
+    }
+
+    private String describe() {
+        return kind + " '" + Text.printable(name) + "'";
+    }
+}

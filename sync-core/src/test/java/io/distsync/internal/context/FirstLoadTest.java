@@ -1,0 +1,182 @@
+package io.distsync.internal.context;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.service.RecipeMap;
+import io.distsync.time.VirtualTime;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.NonBlocking;
+
+@Timeout(60)
+class FirstLoadTest {
+
+    private static final Duration TIMEOUT = Duration.ofHours(1);
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    private volatile BackendInfo info = BackendInfo.of("test");
+    private final SyncBackend backend = new DelegatingBackend(LocalSyncBackend.create()) {
+        @Override
+        public BackendInfo info() {
+            return info;
+        }
+    };
+    private final VirtualTime time = new VirtualTime();
+    private final SyncService service =
+            SyncService.builder(backend).time(time).timeout(TIMEOUT).build();
+    private final FirstLoad load = open(service);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(FirstLoad.class);
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
+    @BeforeEach
+    void recordWarnings() {
+        warnings.start();
+        logger.addAppender(warnings);
+    }
+
+    @AfterEach
+    void close() {
+        logger.detachAppender(warnings);
+        load.close();
+        service.close();
+        backend.close();
+    }
+
+    @Test
+    void everyReaderWaitsForTheLoad() {
+        var reads = CompletableFuture.allOf(waitingRead("main"), waitingRead("distsync-redis-dispatch-1"));
+        CompletableFuture<String> opened = load.whenLoaded("view");
+        assertThat(opened).isNotDone();
+
+        load.loaded();
+
+        assertThat(reads).succeedsWithin(SOON);
+        assertThat(opened).succeedsWithin(SOON).isEqualTo("view");
+        assertThat(warnings.list).isEmpty();
+    }
+
+    @Test
+    void theFirstTimeoutEndsAllWaitsButNotTheFuture() {
+        CompletableFuture<String> opened = load.whenLoaded("view");
+        var first = waitingRead("first");
+        time.advance(TIMEOUT.dividedBy(2));
+        var second = waitingRead("second");
+        time.advance(TIMEOUT.dividedBy(2));
+
+        assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(SOON);
+        load.await();
+        assertWarnedOnce("sync.timeout");
+        assertThat(opened).isNotDone();
+        load.loaded();
+        assertThat(opened).succeedsWithin(SOON);
+    }
+
+    @Test
+    void theTimeoutHoldsWhileTheClockOfTheServiceStandsStill() {
+        try (SyncService hasty = SyncService.builder(backend)
+                .time(time)
+                .timeout(Duration.ofMillis(1))
+                .build()) {
+            open(hasty).await();
+        }
+        assertWarnedOnce("sync.timeout");
+    }
+
+    @Test
+    void aReadWaitsWhileTheNodeConnectsAndReturnsWhenThatFails() {
+        info = new BackendInfo("test", true, 1, Instant.EPOCH, Map.of(BackendInfo.MAY_RESPOND, "true"));
+        var read = waitingRead("main");
+
+        info = new BackendInfo("test", true, 1, Instant.EPOCH, Map.of());
+
+        assertThat(read).succeedsWithin(SOON);
+        open(service).await();
+        assertWarnedOnce("unreachable");
+    }
+
+    static Stream<Executor> eventLoops() {
+        final class ReactorThread extends Thread implements NonBlocking {
+            ReactorThread(Runnable task) {
+                super(task);
+            }
+        }
+        return Stream.of(
+                task -> new FastThreadLocalThread(task).start(),
+                task -> new ReactorThread(task).start(),
+                task -> new Thread(task, "distsync-raft").start(),
+                task -> new Thread(task, "distsync-jdbc-3").start(),
+                task -> new Thread(task, "distsync-sync-timer").start());
+    }
+
+    @ParameterizedTest
+    @MethodSource("eventLoops")
+    void anEventLoopDoesNotWaitButOtherThreadsStillDo(Executor loop) {
+        assertThat(CompletableFuture.runAsync(load::await, loop).thenRunAsync(load::await, loop))
+                .succeedsWithin(SOON);
+
+        assertWarnedOnce("asynchronously");
+        assertThat(waitingRead("main")).isNotDone();
+    }
+
+    @Test
+    void anInterruptEndsOnlyItsOwnWait() {
+        Thread.currentThread().interrupt();
+        load.await();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertWarnedOnce("interrupted");
+        assertThat(waitingRead("main")).isNotDone();
+    }
+
+    @Test
+    void closingReleasesReadersAndFailsTheFuture() {
+        var read = waitingRead("main");
+        CompletableFuture<String> opened = load.whenLoaded("view");
+
+        load.close();
+
+        assertThat(read).succeedsWithin(SOON);
+        assertThat(opened).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
+        assertThat(warnings.list).isEmpty();
+    }
+
+    private static FirstLoad open(SyncService service) {
+        return new FirstLoad(
+                RecipeMap.of(service.map(Topic.of("flags", String.class))).context(), "topic", "flags");
+    }
+
+    private CompletableFuture<Void> waitingRead(String threadName) {
+        return CompletableFuture.runAsync(load::await, task -> {
+            Thread thread = new Thread(task, threadName);
+            thread.start();
+            await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        });
+    }
+
+    private void assertWarnedOnce(String reason) {
+        assertThat(warnings.list).singleElement().asString().contains("topic 'flags'", reason);
+    }
+}
