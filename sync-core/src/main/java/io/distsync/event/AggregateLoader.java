@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Loads an aggregate from the best source: a trusted snapshot, else all events, else a snapshot that decodes without loss. */
-record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider) {
+record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider, SnapshotCheck check) {
 
     /**
      * An aggregate and its source.
@@ -48,15 +48,22 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider) {
 
     private @Nullable Loaded<S> loadFrom(Origin origin) {
         SnapshotSettings<S> snapshots = decider.snapshots();
-        SnapshotSettings.Reading<S> snapshot =
-                snapshots == null ? new SnapshotSettings.Absent<>() : snapshots.read(log.topic(), origin.snapshot());
+        if (snapshots == null) {
+            return replayAll(origin);
+        }
+        SnapshotSettings.Reading<S> snapshot = snapshots.read(log.topic(), origin.snapshot());
+        if (check.hasFailed() && snapshot instanceof SnapshotSettings.Trusted<S> outdated) {
+            snapshot = new SnapshotSettings.Doubtful<>(outdated.aggregate());
+        }
         if (snapshot instanceof SnapshotSettings.Trusted<S> trusted) {
             try {
-                return replay(origin, trusted.aggregate());
+                Loaded<S> loaded = replay(origin, trusted.aggregate());
+                return loaded == null ? null : check.verify(log, snapshots.schema(), loaded, () -> replayAll(origin));
             } catch (EventsGoneException belongsToAnotherHistory) {
                 return replayAll(origin);
             }
         }
+        check.onReplayed(origin.stream());
         try {
             return replayAll(origin);
         } catch (EventsGoneException gone) {

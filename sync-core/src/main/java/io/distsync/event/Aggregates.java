@@ -57,7 +57,7 @@ public final class Aggregates<S, C, E> {
         this.log = log;
         this.decider = decider;
         this.deciders = deciders;
-        this.loader = new AggregateLoader<>(log, decider);
+        this.loader = new AggregateLoader<>(log, decider, deciders.checkOf(decider));
         SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
         this.locks = new ConcurrentHashMap<>();
@@ -69,7 +69,7 @@ public final class Aggregates<S, C, E> {
         this.log = new EventLog<>(shared.log, joined);
         this.decider = shared.decider;
         this.deciders = shared.deciders;
-        this.loader = new AggregateLoader<>(log, decider);
+        this.loader = new AggregateLoader<>(log, decider, shared.loader.check());
         this.snapshots = shared.snapshots == null ? null : shared.snapshots.on(joined);
         this.locks = new ConcurrentHashMap<>();
         this.fence = shared.fence;
@@ -274,7 +274,7 @@ public final class Aggregates<S, C, E> {
         try {
             AppendResult appended = log.await(pending);
             Aggregate<S> after = new Aggregate<>(state, appended.version(), appended.position());
-            if (snapshots != null) {
+            if (snapshots != null && (loaded.usedSnapshot() || !loader.check().hasFailed())) {
                 snapshots.storeIfDue(loaded, after);
             }
             return new CommandResult<>(after, events, false);

@@ -64,7 +64,8 @@ public final class Decider<S, C, E> {
      * Returns a copy that stores the state once the given number of events has followed the last snapshot. A state is
      * stored only if it decodes to an equal state. If the properties of its type have changed, a load replays the events.
      *
-     * @param schema a name to change whenever {@code evolve} changes. Snapshots with another schema are ignored
+     * @param schema a name to change whenever {@code evolve} changes. Snapshots with another schema are ignored. A
+     *     node replays a sample of the streams to detect a forgotten change
      */
     public Decider<S, C, E> withSnapshots(Class<S> type, String schema, int everyEvents) {
         return withGenericSnapshots(type, schema, everyEvents);
@@ -87,6 +88,11 @@ public final class Decider<S, C, E> {
     @Nullable
     String typeName() {
         return aggregateType == null ? null : aggregateType.name();
+    }
+
+    /** Identifies the code of {@code evolve} within this process. */
+    Class<?> evolveClass() {
+        return evolve.getClass();
     }
 
     S initial() {

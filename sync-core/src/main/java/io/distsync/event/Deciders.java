@@ -12,7 +12,17 @@ final class Deciders {
     /** Keeps the map small if an application registers a decider for each command. */
     private record Key(@Nullable String type, @Nullable SnapshotSettings<?> snapshots) {}
 
+    private record CheckKey(@Nullable SnapshotSettings<?> snapshots, Class<?> evolve) {}
+
     private final Map<Key, Decider<?, ?, ?>> registered = new ConcurrentHashMap<>();
+
+    private final Map<CheckKey, SnapshotCheck> checks = new ConcurrentHashMap<>();
+
+    /** Returns the check that all instances of the decider share. */
+    SnapshotCheck checkOf(Decider<?, ?, ?> decider) {
+        return checks.computeIfAbsent(
+                new CheckKey(decider.snapshots(), decider.evolveClass()), key -> new SnapshotCheck());
+    }
 
     void register(Decider<?, ?, ?> decider) {
         registered.put(new Key(decider.typeName(), decider.snapshots()), decider);

@@ -47,8 +47,7 @@ final class PermitWaiter extends Waiter {
     private void evaluate(MapPage<Contender> page) {
         for (MapEntry<Contender> entry : page.entries()) {
             if (entry.key().equals(SyncSemaphore.CAPACITY)) {
-                int capacity = entry.value().permits();
-                semaphore.rememberCapacity(capacity);
+                int capacity = semaphore.onCapacity(entry.value());
                 proceed(QueueRule.forPermits(position(), page, capacity));
                 return;
             }

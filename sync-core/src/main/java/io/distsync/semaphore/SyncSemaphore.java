@@ -9,6 +9,8 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
+import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.HoldOptions;
 import io.distsync.internal.queue.LeaseQueues;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, cluster-wide counting semaphore. A live holder renews the lease of its permits. The permits of a crashed
@@ -34,7 +37,7 @@ import java.util.function.Function;
 public final class SyncSemaphore {
 
     /*
-     * Threads. The only mutable field is the last known capacity, which is volatile. It only sizes reads, so a stale
+     * Threads. The mutable fields are volatile. The last known capacity only sizes reads, so a stale
      * value costs an additional read at worst.
      */
 
@@ -54,7 +57,12 @@ public final class SyncSemaphore {
     private final int initialPermits;
     private final HoldOptions holdOptions;
     private final QueueView view = new QueueView(this);
+    private final Disagreements disagreements;
     private volatile int lastCapacity;
+    private volatile int declaredPermits;
+
+    /** The stored capacity that this node has reported as a disagreement, if any. */
+    private volatile @Nullable Contender reported;
 
     SyncSemaphore(
             LeaseQueues queues,
@@ -62,7 +70,8 @@ public final class SyncSemaphore {
             String name,
             String owner,
             int initialPermits,
-            HoldOptions holdOptions) {
+            HoldOptions holdOptions,
+            Disagreements disagreements) {
         this.queues = queues;
         this.map = map;
         this.name = name;
@@ -70,6 +79,8 @@ public final class SyncSemaphore {
         this.initialPermits = initialPermits;
         this.holdOptions = holdOptions;
         this.lastCapacity = initialPermits;
+        this.declaredPermits = initialPermits;
+        this.disagreements = disagreements;
     }
 
     /** Returns the name that was passed to {@link SyncSemaphores#semaphore}, without the topic prefix. */
@@ -164,14 +175,15 @@ public final class SyncSemaphore {
      */
     public void resize(int permits) {
         SyncSemaphores.requirePermits(permits, 0);
-        var unused = map.put(CAPACITY, capacity(permits));
-        lastCapacity = permits;
+        Contender resized = new Contender(owner + resizeNote(declaredPermits), permits, false);
+        var unused = map.put(CAPACITY, resized);
+        onCapacity(resized);
         queues.notifyHolders(map.topic().name()); // The inventory can no longer derive the holders from the capacity.
     }
 
     /** Reads the total number of permits from the store. */
     public int permits() {
-        return map.get(CAPACITY).map(entry -> entry.value().permits()).orElse(initialPermits);
+        return map.get(CAPACITY).map(entry -> onCapacity(entry.value())).orElse(initialPermits);
     }
 
     /**
@@ -221,20 +233,39 @@ public final class SyncSemaphore {
         return new Range(COMMON_PREFIX, key, lastCapacity + 1, Order.DESCENDING);
     }
 
-    void rememberCapacity(int capacity) {
-        lastCapacity = capacity;
+    void declare(int permits) {
+        declaredPermits = permits;
+    }
+
+    /** Compares the stored capacity with the declared one, and returns its number of permits. */
+    int onCapacity(Contender stored) {
+        lastCapacity = stored.permits();
+        int declared = declaredPermits;
+        if (stored.permits() != declared && !stored.owner().endsWith(resizeNote(declared))) {
+            if (reported == null) {
+                reported = stored;
+                disagreements.report(
+                        Disagreements.Kind.SEMAPHORE,
+                        map.topic().name(),
+                        "Semaphore '" + Text.quote(name) + "' is declared with " + declared
+                                + " permits, but grants the stored " + stored.permits() + ". Call resize(" + declared
+                                + "), or declare " + stored.permits());
+            }
+        } else if (reported != null && !stored.equals(reported)) {
+            reported = null;
+            disagreements.resolve(Disagreements.Kind.SEMAPHORE, map.topic().name());
+        }
+        return stored.permits();
+    }
+
+    /** Ends the owner of a resized capacity. It tells nodes with the same declaration that the difference is intended. */
+    private static String resizeNote(int declared) {
+        return " (declared " + declared + ")";
     }
 
     /** Reads the capacity from the store. If the store has none, this call writes the initial number of permits. */
     CompletableFuture<Integer> loadCapacity() {
-        return map.compareAndSetAsync(CAPACITY, Version.ABSENT, capacity(initialPermits))
-                .thenApply(result -> {
-                    rememberCapacity(result.current().value().permits());
-                    return lastCapacity;
-                });
-    }
-
-    private Contender capacity(int permits) {
-        return new Contender(owner, permits, false);
+        return map.compareAndSetAsync(CAPACITY, Version.ABSENT, new Contender(owner, initialPermits, false))
+                .thenApply(result -> onCapacity(result.current().value()));
     }
 }

@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.HoldOptions;
@@ -45,12 +46,15 @@ public final class SyncSemaphores implements AutoCloseable {
     public static final int MAX_PERMITS = 500;
 
     private final LeaseQueues queues;
+    private final Disagreements disagreements;
     private final String owner;
     private final HoldOptions holdOptions;
     private final ConcurrentHashMap<String, SyncSemaphore> semaphores = new ConcurrentHashMap<>();
 
     private SyncSemaphores(Builder builder) {
-        queues = new LeaseQueues(builder.runtime.build(), "semaphore", null, builder.metrics);
+        RecipeRuntime runtime = builder.runtime.build();
+        disagreements = Disagreements.of(runtime.service().backend());
+        queues = new LeaseQueues(runtime, "semaphore", null, builder.metrics);
         owner = builder.owner;
         holdOptions = new HoldOptions(builder.lease, null);
     }
@@ -68,14 +72,18 @@ public final class SyncSemaphores implements AutoCloseable {
     /**
      * Returns the semaphore with the given name. This method does not contact the store.
      *
-     * @param permits the initial number of permits, from 1 to {@link #MAX_PERMITS}. It is ignored if the store already
-     *     has a number for this semaphore
+     * @param permits the initial number of permits, from 1 to {@link #MAX_PERMITS}. If the store already has another
+     *     number, that number applies, and the node logs a warning. {@link SyncSemaphore#resize} changes it
      * @throws IllegalArgumentException if the name is empty or the number is out of range
      */
     public SyncSemaphore semaphore(String name, int permits) {
         requirePermits(permits, 1);
-        return semaphores.computeIfAbsent(
-                name, same -> new SyncSemaphore(queues, queues.openMap(name), name, owner, permits, holdOptions));
+        SyncSemaphore semaphore = semaphores.computeIfAbsent(
+                name,
+                same -> new SyncSemaphore(
+                        queues, queues.openMap(name), name, owner, permits, holdOptions, disagreements));
+        semaphore.declare(permits);
+        return semaphore;
     }
 
     static void requirePermits(int permits, int min) {

@@ -10,6 +10,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -75,6 +76,10 @@ abstract class EventTestBase extends RecipeConformance {
             opened.forEach(EventStore::close);
             elections.close();
         }
+    }
+
+    static List<String> disagreementsOf(Node node) {
+        return Disagreements.of(node.service().backend()).messages();
     }
 
     String topicName() {

@@ -16,7 +16,9 @@ import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,79 @@ abstract class SnapshotConformance extends EventTestBase {
         evolved.set(0);
         accounts.load("a");
         return evolved.get();
+    }
+
+    private Aggregates<Long, Long, Event> withFee(Node node, LongSupplier fee) {
+        return node.store.aggregates(Decider.<Long, Long, Event>of(0L, Accounts::decide, (balance, event) -> {
+                    evolved.incrementAndGet();
+                    return balance + event.amount() - fee.getAsLong();
+                })
+                .withAggregateType("account", stream -> true)
+                .withSnapshots(Long.class, "v1", 1));
+    }
+
+    @Test
+    @DisplayName(
+            "V4: a changed evolve with the old schema name replays the events, and is reported until the snapshots are replaced")
+    void changedEvolve() {
+        var before = withFee(new Node(), () -> 0);
+        before.handle("a", 100L);
+        before.handle("b", 100L);
+
+        Node changed = new Node();
+        var after = withFee(changed, () -> 1);
+        assertThat(after.handle("a", 100L).state()).isEqualTo(198);
+        assertThat(after.load("b").state()).isEqualTo(99);
+        assertThat(disagreementsOf(changed)).singleElement().asString().contains("stream 'a'", "schema name 'v1'");
+
+        var restarted = withFee(new Node(), () -> 1);
+        assertThat(restarted.load("a").state()).isEqualTo(198);
+        assertThat(replayedBy(restarted)).isEqualTo(2);
+
+        restarted.saveSnapshot("a");
+        var repaired = withFee(new Node(), () -> 1);
+        assertThat(repaired.load("a").state()).isEqualTo(198);
+        assertThat(replayedBy(repaired)).isZero();
+    }
+
+    @Test
+    @DisplayName("V4: after a changed evolve, a trimmed stream still loads from its snapshot")
+    void changedEvolveAfterTrim() {
+        Node node = new Node();
+        var before = withFee(node, () -> 0);
+        node.store.trim(before.handle("trimmed", 100L).aggregate().position());
+        before.handle("a", 100L);
+
+        var after = withFee(new Node(), () -> 1);
+
+        assertThat(Stream.of("trimmed", "a", "trimmed")
+                        .map(stream -> after.load(stream).state()))
+                .containsExactly(100L, 99L, 100L);
+    }
+
+    @Test
+    @DisplayName("V4: a restart replays only a sample of the streams, and reports nothing")
+    void unchangedEvolve() {
+        var before = withFee(new Node(), () -> 0);
+        int streams = SnapshotCheck.FIRST_STREAMS + 2;
+        IntStream.range(0, streams).forEach(i -> before.handle("s" + i, 100L));
+        Node restarted = new Node();
+        evolved.set(0);
+
+        IntStream.range(0, 2 * streams).forEach(i -> withFee(restarted, () -> 0).load("s" + i / 2));
+
+        assertThat(evolved).hasValue(SnapshotCheck.FIRST_STREAMS);
+        assertThat(disagreementsOf(restarted)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("V4: an evolve whose results vary keeps its snapshots")
+    void varyingEvolve() {
+        long stored = withFee(new Node(), evolved::get).handle("a", 100L).state();
+        Node restarted = new Node();
+
+        assertThat(withFee(restarted, evolved::get).load("a").state()).isEqualTo(stored);
+        assertThat(disagreementsOf(restarted)).isEmpty();
     }
 
     @Test
@@ -107,6 +182,7 @@ abstract class SnapshotConformance extends EventTestBase {
                 Untyped.class, new Untyped(0, 1L), (state, amount) -> new Untyped(state.cents() + amount, 1L));
 
         storeUnchecked(node.topic(), "a", last, "{\"cents\":200,\"currency\":\"EUR\"}");
+        counting(node, States.BALANCE).load("a"); // The first load compares the snapshot with its events.
         assertThat(replayedBy(counting(node, States.BALANCE))).isZero();
         assertThat(counting(node, States.COUNTED).load("a").state().bookings()).isEqualTo(2);
         assertThat(replayedBy(counting(node, States.ALIASED))).isEqualTo(2);

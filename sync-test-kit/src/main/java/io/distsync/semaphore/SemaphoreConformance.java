@@ -12,6 +12,7 @@ import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.QueueEntry;
 import io.distsync.lease.HoldStatus;
@@ -82,6 +83,10 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         /** Returns the map that stores the queue of {@link #semaphore}. */
         SyncMap<Contender> stored() {
             return service().map(Topic.of(prefix + "x", Contender.class));
+        }
+
+        List<String> disagreements() {
+            return Disagreements.of(service().backend()).messages();
         }
 
         int queueLength() {
@@ -512,5 +517,32 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         assertThat(NAMES)
                 .allSatisfy(name -> assertThat(b.semaphores.semaphore(name, 1).tryAcquire(Duration.ZERO))
                         .isEmpty());
+    }
+
+    @Test
+    @DisplayName("P4: a declared number that differs from the stored one is reported until a resize")
+    void declaredNumberDiffers() {
+        acquire(new Node(nodes).semaphore(8));
+        Node changed = new Node(nodes);
+
+        acquire(changed.semaphore(2));
+        acquire(changed.semaphore(2));
+        assertThat(changed.disagreements()).singleElement().asString().contains("'x'", "stored 8", "resize(2)");
+
+        changed.semaphore(2).resize(2);
+        assertThat(changed.disagreements()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("P4: a resize is no disagreement until the declared number changes")
+    void resizeIsIntended() {
+        new Node(nodes).semaphore(4).resize(8);
+        Node restarted = new Node(nodes);
+
+        acquire(restarted.semaphore(4));
+        assertThat(restarted.disagreements()).isEmpty();
+
+        acquire(restarted.semaphore(2));
+        assertThat(restarted.disagreements()).singleElement().asString().contains("resize(2)");
     }
 }

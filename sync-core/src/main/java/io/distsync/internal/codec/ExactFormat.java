@@ -112,6 +112,11 @@ public final class ExactFormat<T> {
         return json == null ? List.of() : PropertyPaths.unstored(json.usualForm(), value);
     }
 
+    /** Compares two values field by field, as {@link #encode} does. */
+    public static boolean haveSameFields(Object one, Object other) {
+        return new ValueComparison().compare(one, other) == null;
+    }
+
     /** Returns a hash of the stored properties and their types, or an empty string for another codec. */
     public String shape() {
         return json == null ? "" : json.inspection().shape();

@@ -147,6 +147,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "a projection retries after an outage, a failed event or a failed deletion of old rows"),
     PROJECTION_REBUILT(
             "sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
+    DEPLOYMENT_DISAGREES(
+            "sync.deployment.disagrees",
+            Level.WARN,
+            "the code or the settings of this node contradict the store; the message names the remedy"),
     SNAPSHOT_FAILED(
             "sync.snapshot.failed",
             Level.WARN,
