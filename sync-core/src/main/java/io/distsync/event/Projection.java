@@ -30,6 +30,7 @@ public final class Projection implements EventConsumer {
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
+    private final RenameCheck renames;
     private final EventHandler handler = new EventHandler(this);
     private final Deque<Subscription> resources = new ArrayDeque<>();
     private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
@@ -38,10 +39,16 @@ public final class Projection implements EventConsumer {
     private volatile boolean started;
     private volatile boolean closed;
 
-    Projection(ProjectionDefinition<?> definition, ProjectionControl control, Subscription registration) {
+    Projection(
+            ProjectionDefinition<?> definition,
+            ProjectionControl control,
+            RenameCheck renames,
+            Subscription registration) {
         this.definition = definition;
         this.control = control;
+        this.renames = renames;
         resources.push(registration);
+        resources.push(renames);
     }
 
     /** Returns the name that identifies the projection within its event store. */
@@ -78,6 +85,7 @@ public final class Projection implements EventConsumer {
         }
         resources.push(work().register(runner));
         runner.resume();
+        control.created().thenAccept(record -> renames.start(record, elections.inventory()));
         started = true;
         return this;
     }
@@ -267,8 +275,8 @@ public final class Projection implements EventConsumer {
     }
 
     /** Stores the start of a new handler, if the store is available. */
-    void tryStore(HandlerStart start) {
-        control.tryRegister(start);
+    void tryStore(SideEffects<?> effects) {
+        control.tryRegister(effects);
     }
 
     void resumeAfterLostCheckpoint() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -45,6 +46,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final Scheduler scheduler;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<ProjectionRecord> created = new CompletableFuture<>();
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
     private volatile ProjectionRecord followed = ProjectionRecord.INITIAL;
     private volatile @Nullable Report localReport;
@@ -114,14 +116,25 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     }
 
     /** Stores the start of an event handler, unless it has a checkpoint. */
-    private void register(HandlerStart start) {
+    private void register(SideEffects<?> effects) {
+        HandlerStart start = effects.start();
         Version position = start.find(definition.events().positions());
-        update(record -> record.lacksCheckpoint() ? record.startingAt(position, start.epochMillis()) : record);
+        ProjectionRecord stored =
+                update(record -> (record.lacksCheckpoint() ? record.startingAt(position, start.epochMillis()) : record)
+                        .withDeclaredIn(effects.declaredIn()));
+        if (new HandlerStart(position, start.epochMillis()).equals(stored.start())) {
+            created.complete(stored);
+        }
     }
 
-    void tryRegister(HandlerStart start) {
+    /** Returns a stage that completes with the record if this node is the first to store the event handler. */
+    CompletionStage<ProjectionRecord> created() {
+        return created;
+    }
+
+    void tryRegister(SideEffects<?> effects) {
         try {
-            register(start);
+            register(effects);
         } catch (SyncException e) {
             log.debug("Failed to store the start of {}; its first owner stores it", definition, e);
         }
@@ -160,7 +173,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
                 effects.continueAt(token, record);
                 return record;
             }
-            register(effects.start());
+            register(effects);
         }
     }
 

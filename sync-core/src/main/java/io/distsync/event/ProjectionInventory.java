@@ -149,7 +149,7 @@ final class ProjectionInventory implements ResourceKind {
         ProjectionRecord record = subject.withReport(stored);
         Progress active = record.report().active();
         boolean hasOwners = !stored.lacksCheckpoint() && subject.isNamed();
-        String owner = subject.isNamed() ? ownerOf(subject) : null;
+        String owner = subject.isNamed() ? ownerOf(elections, subject.storeName(), subject.key()) : null;
         boolean abandoned = hasOwners && owner == null && !record.commands().stopped();
         Resource.Builder resource = Resource.builder(
                         subject.key() + "@" + subject.topic().substring(PREFIX.length()),
@@ -220,8 +220,9 @@ final class ProjectionInventory implements ResourceKind {
         }
     }
 
-    private @Nullable String ownerOf(Subject subject) {
-        for (String election : ProjectionDefinition.elections(subject.storeName(), subject.key())) {
+    /** Reads the name of the node that runs the projection or the handler with the given key. */
+    static @Nullable String ownerOf(ResourceKind elections, String store, String key) {
+        for (String election : ProjectionDefinition.elections(store, key)) {
             Object leader = elections
                     .find(election, ResourceQuery.defaults().withLimit(1))
                     .map(found -> found.details().get("leader"))

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointMillis for an event handler, a time at which the store had the event at its checkpoint
  * @param start for an event handler, the start that the cluster has accepted
  * @param binding the read model to which the report refers, if it is known
+ * @param declaredIn for an event handler, the Java package of its action, which tells the applications of one store apart
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ProjectionRecord(
@@ -27,11 +28,13 @@ record ProjectionRecord(
         @Nullable Upgrade upgrade,
         @Nullable Long checkpointMillis,
         @Nullable HandlerStart start,
-        @Nullable ModelBinding binding) {
+        @Nullable ModelBinding binding,
+        @Nullable String declaredIn) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
             new Commands(false, 1, false, false, 0, 0, List.of()),
             new Report(Version.ABSENT, Progress.start(0), null, 0, null),
+            null,
             null,
             null,
             null,
@@ -162,11 +165,11 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(Commands next) {
-        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start, binding);
+        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start, binding, declaredIn);
     }
 
     ProjectionRecord with(Report next) {
-        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start, binding);
+        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start, binding, declaredIn);
     }
 
     /** Returns the parts whose change makes the owner and the upgrader read the record again. */
@@ -198,11 +201,22 @@ record ProjectionRecord(
         Report first =
                 report.withGenerations(Progress.start(SideEffects.GENERATION).at(position), null);
         return new ProjectionRecord(
-                commands, first, version, upgrade, epochMillis, new HandlerStart(position, epochMillis), binding);
+                commands,
+                first,
+                version,
+                upgrade,
+                epochMillis,
+                new HandlerStart(position, epochMillis),
+                binding,
+                declaredIn);
+    }
+
+    ProjectionRecord withDeclaredIn(String value) {
+        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, binding, value);
     }
 
     ProjectionRecord withCheckpointMillis(long value) {
-        return new ProjectionRecord(commands, report, version, upgrade, value, start, binding);
+        return new ProjectionRecord(commands, report, version, upgrade, value, start, binding, declaredIn);
     }
 
     // --- read models ------------------------------------------------------------------------------------------------
@@ -219,7 +233,7 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(@Nullable ModelBinding next) {
-        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, next);
+        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, next, declaredIn);
     }
 
     // --- versions ---------------------------------------------------------------------------------------------------
@@ -231,7 +245,7 @@ record ProjectionRecord(
 
     ProjectionRecord withServing(int value) {
         return new ProjectionRecord(
-                commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start, binding);
+                commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start, binding, declaredIn);
     }
 
     ProjectionRecord withUpgrade(UnaryOperator<Upgrade> change) {
@@ -239,7 +253,7 @@ record ProjectionRecord(
     }
 
     private ProjectionRecord replacingUpgrade(@Nullable Upgrade next) {
-        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start, binding);
+        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start, binding, declaredIn);
     }
 
     private ProjectionRecord withNewUpgrade(int nodeVersion, long active, boolean acceptsLoss) {

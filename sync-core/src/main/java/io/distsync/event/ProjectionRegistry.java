@@ -51,7 +51,10 @@ final class ProjectionRegistry {
             }
         }
         Projection projection = new Projection(
-                definition, new ProjectionControl(definition, records, scheduler), () -> open.remove(definition.key()));
+                definition,
+                new ProjectionControl(definition, records, scheduler),
+                new RenameCheck(definition, records, open::containsKey),
+                () -> open.remove(definition.key()));
         open.put(definition.key(), projection);
         return projection;
     }
@@ -61,10 +64,10 @@ final class ProjectionRegistry {
         TimeSource time = events.topic().time();
         HandlerStart start =
                 options.start() == null ? events.work().now() : new HandlerStart(options.start(), time.epochMillis());
-        Projection delivery = define(
-                new ProjectionDefinition<>(events, name, new SideEffects<>(action, start, time), options.processing()));
+        SideEffects<E> effects = new SideEffects<>(action, start, time);
+        Projection delivery = define(new ProjectionDefinition<>(events, name, effects, options.processing()));
         if (start.position() != null) {
-            delivery.tryStore(start);
+            delivery.tryStore(effects);
         }
         return delivery.asHandler();
     }

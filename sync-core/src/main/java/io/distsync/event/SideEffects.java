@@ -35,6 +35,10 @@ final class SideEffects<E> extends ReadModel<E> {
         this.time = time;
     }
 
+    String declaredIn() {
+        return action.getClass().getPackageName();
+    }
+
     HandlerStart start() {
         return start;
     }

@@ -339,4 +339,23 @@ abstract class HandlerConformance extends ProjectionTestBase {
         assertThat(operator.store.removeHandler("mail")).isTrue();
         assertThat(operator.store.trim(end)).isEqualTo(1);
     }
+
+    @Test
+    @DisplayName("V10: a renamed handler that skips events is reported")
+    void renamed() {
+        Node old = new Node();
+        try (EventHandler former = start(old, fromNow())) {
+            amountsAt(former, old.book("a", 1));
+        }
+        Version skipped = old.book("a", 2);
+        Node node = new Node();
+
+        node.store.handler("letters", fromNow(), (event, token) -> {}).start(node.elections);
+
+        eventually()
+                .untilAsserted(() -> assertThat(disagreementsOf(node))
+                        .singleElement()
+                        .asString()
+                        .contains("'letters'", "skipped", skipped.toString(), "removeHandler(\"mail\")"));
+    }
 }
