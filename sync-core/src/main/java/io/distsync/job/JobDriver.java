@@ -2,7 +2,9 @@ package io.distsync.job;
 
 import static io.distsync.job.JobSchedule.NEVER;
 
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
@@ -12,6 +14,7 @@ import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -193,6 +196,7 @@ final class JobDriver implements JobView.Observer {
         }
         StoredJob stored = view.job(name);
         if (slot != null) {
+            stored.repeatedLayout(slot).ifPresent(shards -> reportRepeat(stored, slot, shards));
             job.plan(slot, stored);
             updateAgenda(name);
             return;
@@ -206,6 +210,19 @@ final class JobDriver implements JobView.Observer {
     @Override
     public void onApplied() {
         advance();
+    }
+
+    private void reportRepeat(StoredJob stored, Slot slot, int otherShards) {
+        Instant due = Instant.ofEpochMilli(
+                Objects.requireNonNull(stored.state(slot).value().run()).due());
+        Disagreements.of(context.runtime().service().backend())
+                .report(
+                        Disagreements.Kind.JOB,
+                        context.topic().name() + "/" + slot.job(),
+                        "Job '" + Text.quote(slot.job()) + "' runs its due time " + due + " with " + slot.shards()
+                                + " shards, but has also started it with " + otherShards
+                                + ", so keys may be processed twice. Check the effects of that run. Pause the"
+                                + " job between two due times until all nodes use the same shards");
     }
 
     private void noteChange(String name) {

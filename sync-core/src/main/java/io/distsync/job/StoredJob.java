@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class StoredJob {
         final Map<Slot, Versioned<State>> states = new HashMap<>();
         Version written = Version.ABSENT;
 
+        /** The last due time that any slot has started or finished. */
+        long furthestDue;
+
         /** The progress that all slots have reached, or {@code null} if it must be computed again. */
         @Nullable
         Progress common;
@@ -53,6 +57,8 @@ final class StoredJob {
         layout.common = null;
         if (value != null) {
             layout.states.put(slot, new Versioned<>(value, version));
+            layout.furthestDue =
+                    Math.max(layout.furthestDue, Math.max(value.progress().due(), runningDue(value)));
             layout.written = version.isNewerThan(layout.written) ? version : layout.written;
         } else {
             layout.states.remove(slot);
@@ -125,6 +131,21 @@ final class StoredJob {
             }
         }
         return new Facts(Objects.requireNonNull(definition()), state, progress, leased.contains(slot));
+    }
+
+    /** Returns another number of shards with which the running due time of the slot has also started. */
+    Optional<Integer> repeatedLayout(Slot slot) {
+        long due = runningDue(state(slot).value());
+        return layouts.entrySet().stream()
+                .filter(other -> due > 0 && other.getKey() != slot.shards() && other.getValue().furthestDue >= due)
+                .map(Map.Entry::getKey)
+                .findAny();
+    }
+
+    /** Returns the due time of a running scheduled attempt, or 0. */
+    private static long runningDue(State state) {
+        Run run = state.run();
+        return run != null && state.claimed() && !run.manual() ? run.due() : 0;
     }
 
     /** A new number of shards moves keys between slots, so it continues from the progress that holds for all keys. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -86,6 +87,22 @@ public abstract class JobConformance extends JobInventoryConformance {
 
         assertRan(100, 100, 200, 200, 200);
         assertThat(upgraded.status().shards()).isEqualTo(3);
+        assertThat(Disagreements.of(upgraded.service().backend()).messages()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("J17: a due time that runs with two numbers of shards is reported")
+    void shardsChangeWithinADueTime() {
+        startBlockedRun(new Node(), OPTIONS);
+
+        Node upgraded = new Node();
+        awaitOwned(scheduleShards(upgraded, 2, NO_WORK), 2, upgraded);
+
+        assertRan(100, 100, 100);
+        assertThat(Disagreements.of(upgraded.service().backend()).messages())
+                .singleElement()
+                .asString()
+                .contains("'report'", at(100).toString(), "2 shards", "Pause");
     }
 
     @Test
