@@ -5,6 +5,8 @@ import io.distsync.backend.Change;
 import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Broadcaster;
 import io.distsync.backend.redis.Outbox;
+import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -43,6 +45,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     private final KafkaTopics.Settings settings;
     private final Scheduler scheduler;
     private final TimeSource time;
+    private final Disagreements disagreements;
     private final Instant startedAt;
     private final CompletableFuture<Void> firstInspection = new CompletableFuture<>();
     private final Map<String, Integer> followers = new HashMap<>();
@@ -77,12 +80,14 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             TopicNames names,
             KafkaTopics.Settings settings,
             Scheduler scheduler,
-            TimeSource time) {
+            TimeSource time,
+            Disagreements disagreements) {
         this.clients = clients;
         this.names = names;
         this.settings = settings;
         this.scheduler = scheduler;
         this.time = time;
+        this.disagreements = disagreements;
         startedAt = time.instant();
     }
 
@@ -247,6 +252,16 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     @Override
     public void broadcast(String topic, List<Change> commit) {
         var unused = send(topic, commit);
+    }
+
+    @Override
+    public void onBypassed(String topic) {
+        disagreements.report(
+                Disagreements.Kind.MODE,
+                "",
+                "A node in Redis mode writes to topic '" + Text.quote(topic)
+                        + "' with the prefix of this node. Its commits never reach Kafka, so your consumers miss"
+                        + " them. Set sync.mode=kafka on that node, or give it another sync.prefix");
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -70,7 +71,8 @@ public final class KafkaSyncBackend implements SyncBackend {
         TopicNames names = new TopicNames(builder.store.prefix(), builder.topics);
         scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-kafka");
         brokerWait = builder.brokerWait;
-        broadcaster = new KafkaBroadcaster(clients, names, builder.kafkaTopics(clients), scheduler, builder.time);
+        broadcaster = new KafkaBroadcaster(
+                clients, names, builder.kafkaTopics(clients), scheduler, builder.time, Disagreements.of(this));
         try {
             store = builder.store.broadcaster(broadcaster).build();
         } catch (RuntimeException e) {

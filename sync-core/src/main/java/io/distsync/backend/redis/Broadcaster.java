@@ -29,4 +29,12 @@ public interface Broadcaster {
      * Outbox#confirm}.
      */
     void broadcast(String topic, List<Change> commit);
+
+    /**
+     * Signals that a node without a broadcaster writes to the topic, so its commits are never broadcast. Only some of these commits
+     * cause a call.
+     *
+     * @since 0.3.0
+     */
+    default void onBypassed(String topic) {}
 }

@@ -58,6 +58,9 @@ final class Feeds implements Server.Listener {
         this.names = names;
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
+        if (broadcaster != null) {
+            feeds.put(BypassNotice.TOPIC, new Feed(BypassNotice.TOPIC));
+        }
     }
 
     /** Sets the topology. This call must precede the first subscription. */
@@ -121,7 +124,7 @@ final class Feeds implements Server.Listener {
         }
         while (topics.size() < limit && iterator.hasNext()) {
             Feed feed = iterator.next();
-            if (feed.isAttached()) {
+            if (feed.isAttached() && !feed.topic.equals(BypassNotice.TOPIC)) {
                 topics.add(feed.topic);
             }
         }
@@ -240,6 +243,10 @@ final class Feeds implements Server.Listener {
         if (feed == null) {
             return;
         }
+        if (broadcaster != null && topic.equals(BypassNotice.TOPIC)) {
+            broadcaster.onBypassed(new String(content, StandardCharsets.US_ASCII));
+            return;
+        }
         try {
             onMessage(feed, Message.parse(content));
         } catch (RuntimeException e) {
@@ -258,6 +265,12 @@ final class Feeds implements Server.Listener {
     }
 
     private void onMessage(Feed feed, Message message) {
+        // Release 0.2.0 sends no notice, but only a node without a broadcaster publishes a write in full.
+        if (broadcaster != null
+                && !message.changes().isEmpty()
+                && message.changes().get(0).cause() == Change.Cause.WRITE) {
+            broadcaster.onBypassed(feed.topic);
+        }
         boolean expectsBroadcast = broadcaster != null
                 && message.changes().isEmpty()
                 && !message.head().isAbsent()

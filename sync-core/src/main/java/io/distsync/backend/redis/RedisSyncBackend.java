@@ -88,6 +88,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private final LeaseRenewals renewals;
     private final ServerClock clock;
     private final @Nullable Outbox outbox;
+    private final BypassNotice bypass;
     private final DueSlots dueSlots;
     private final StoreAdmin admin;
     private final Runnable closeClient;
@@ -113,6 +114,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         clock = new ServerClock(topology, names);
         outbox =
                 builder.broadcaster == null ? null : new Outbox(topology, names, feeds, builder.broadcaster, scheduler);
+        bypass = new BypassNotice(topology, names, scheduler);
         dueSlots = new DueSlots(topology, names, builder.sweep);
         admin = new RedisStoreAdmin(topology, router, names, dueSlots, maxPayloadBytes);
         Sweeper sweeper = new Sweeper(topology, names, feeds, dueSlots, builder.sweep, settings, outbox, scheduler);
@@ -222,6 +224,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         int slot = names.slot(commit.topic());
         if (outbox != null) {
             var unused = dueSlots.announce(slot); // makes other nodes poll the outbox of this slot
+        } else {
+            bypass.onCommit(commit.topic());
         }
         long due = names.isCluster() ? DueSlots.dueWithin(commit) : Long.MAX_VALUE;
         if (due == Long.MAX_VALUE) {

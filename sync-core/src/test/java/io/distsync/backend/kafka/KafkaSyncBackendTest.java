@@ -11,9 +11,11 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
@@ -294,5 +296,38 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     private static @Nullable String value(ConsumerRecord<byte[], byte[]> record) {
         return record.value() == null ? null : new String(record.value(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aWriterInRedisModeIsReportedWithoutASubscription() {
+        eventually()
+                .until(() ->
+                        String.valueOf(store.redis().call("PUBSUB", "CHANNELS")).contains("bypass"));
+        try (SyncBackend writer = redis().build()) {
+            commit(writer, Mutation.put("a", text("1")));
+
+            eventually()
+                    .untilAsserted(() -> assertThat(Disagreements.of(backend).messages())
+                            .singleElement()
+                            .asString()
+                            .contains(topic, "sync.mode=kafka"));
+        }
+    }
+
+    @Test
+    void aFollowedTopicRevealsAWriterInRedisModeWithoutItsNotice() {
+        try (SyncBackend writer = redis().withoutSweeps().build()) {
+            commit(writer, Mutation.put("a", text("sends the notice")));
+            KafkaSyncBackend reader = connected(builder());
+            RecordingListener received = follow(reader);
+            eventually().until(() -> received.states.contains(FeedState.CURRENT));
+            commit(backend, Mutation.put("b", text("expires"), LeaseRule.set("lease", Duration.ofMillis(100))));
+            eventually().until(() -> received.changes.size() == 2);
+            assertThat(Disagreements.of(reader).messages()).isEmpty();
+
+            commit(writer, Mutation.put("a", text("2")));
+
+            eventually().until(() -> Disagreements.of(reader).messages().size() == 1);
+        }
     }
 }
