@@ -15,6 +15,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The store, the clock, the threads and the tables that the caches of one node share. */
@@ -36,6 +37,7 @@ final class CacheContext {
     private final TimeSource time;
     private final long originNanos;
     private final RecipeRuntime runtime;
+    private final @Nullable UnaryOperator<Runnable> loaderDecorator;
     private final ForkJoinPool workers;
     private final Set<CompletableFuture<Void>> delays = ConcurrentHashMap.newKeySet();
     private final HitClock hitClock = new HitClock();
@@ -45,9 +47,10 @@ final class CacheContext {
     private final ConcurrentHashMap<Invalidations, Boolean> undelivered = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    CacheContext(CacheStore store, RecipeRuntime runtime) {
+    CacheContext(CacheStore store, RecipeRuntime runtime, @Nullable UnaryOperator<Runnable> loaderDecorator) {
         this.store = store;
         this.runtime = runtime;
+        this.loaderDecorator = loaderDecorator;
         time = runtime.time();
         feed = new FeedStates(store.stripes());
         originNanos = time.nanos();
@@ -79,6 +82,11 @@ final class CacheContext {
     /** Returns {@link #nanos()} as of the last tick. */
     long coarseNanos() {
         return hitClock.nanos();
+    }
+
+    @Nullable
+    UnaryOperator<Runnable> loaderDecorator() {
+        return loaderDecorator;
     }
 
     HitClock hitClock() {

@@ -2,9 +2,11 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.internal.log.LogEvent;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,12 +14,14 @@ import org.slf4j.LoggerFactory;
 final class CacheKeys {
 
     private static final Logger log = LoggerFactory.getLogger(CacheKeys.class);
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
 
     private final String name;
     private final String storedName;
     private final int stripes;
     private final UnaryOperator<Object> mapper;
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final AtomicBoolean warnedOfType = new AtomicBoolean();
 
     CacheKeys(String name, String storedName, int stripes, UnaryOperator<Object> mapper) {
         this.name = name;
@@ -44,5 +48,36 @@ final class CacheKeys {
         }
         Address address = new Address(storedName, KeyIds.stripe(id.text(), stripes), id.text());
         return new CacheKey(key, key.hashCode(), address, id.ambiguous(), id.unstable());
+    }
+
+    /** Warns if an eviction finds no entry in memory, although the same number is there as a key of another type. */
+    void checkEviction(CacheKey evicted, EntryTable<?> table) {
+        Object key = evicted.given();
+        if (warnedOfType.get() || !isWholeNumber(key) || table.knownKey(key) != null) {
+            return;
+        }
+        Long number = Long.valueOf(key.toString());
+        for (Object twin : List.of(number, number.intValue(), key.toString())) {
+            CacheKey cached = table.knownKey(twin);
+            if (cached != null
+                    && twin.toString().equals(key.toString())
+                    && !cached.address().equals(evicted.address())
+                    && !warnedOfType.getAndSet(true)) {
+                LogEvent.CACHE_KEY_TYPE_DIFFERS
+                        .on(log)
+                        .log(
+                                "An eviction from cache '{}' has a key of type {}, so it misses the entry with the same number of"
+                                        + " type {}. Use one type for the keys of reads and evictions",
+                                name,
+                                key.getClass().getSimpleName(),
+                                twin.getClass().getSimpleName());
+            }
+        }
+    }
+
+    private static boolean isWholeNumber(Object key) {
+        return key instanceof Long
+                || key instanceof Integer
+                || (key instanceof String text && NUMBER.matcher(text).matches());
     }
 }

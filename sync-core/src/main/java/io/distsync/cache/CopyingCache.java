@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,12 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     @Override
     public List<Payload> invalidationsOf(List<String> ids) {
         return cache.invalidationsOf(ids);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> inCallerContext(
+            CompletableFuture<T> lookup, Predicate<T> isMiss) {
+        return cache.inCallerContext(lookup, isMiss);
     }
 
     @Override

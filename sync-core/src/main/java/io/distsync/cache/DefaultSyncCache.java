@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -260,6 +261,12 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     }
 
     @Override
+    public <T extends @Nullable Object> CompletableFuture<T> inCallerContext(
+            CompletableFuture<T> lookup, Predicate<T> isMiss) {
+        return loads.callers.carryTo(lookup, isMiss);
+    }
+
+    @Override
     public boolean hasUndelivered() {
         return levels.invalidations.hasPending();
     }
@@ -271,6 +278,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     private CompletableFuture<Void> startEviction(CacheKey encoded) {
         context.requireOpen();
         levels.counters.removals.increment();
+        keyEncoder.checkEviction(encoded, table);
         return encoded.unstable() ? startClear() : levels.invalidations.evict(List.of(encoded.address()));
     }
 
@@ -278,6 +286,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     public void evictAll(Collection<? extends K> keys) {
         List<CacheKey> encoded = keys.stream().map(this::encode).toList();
         levels.counters.removals.add(encoded.size());
+        encoded.forEach(key -> keyEncoder.checkEviction(key, table));
         if (encoded.stream().anyMatch(CacheKey::unstable)) {
             clear();
         } else {

@@ -37,6 +37,7 @@ final class LoadRunner<V> {
     private static final int REFRESH_ATTEMPTS = 10;
     private static final int RENEWALS_PER_HOLD = 3;
 
+    final LoaderContext callers;
     private final String name;
     private final Levels<V> levels;
     private final Claims<V> claims;
@@ -60,6 +61,7 @@ final class LoadRunner<V> {
         options = levels.options;
         counters = levels.counters;
         memory = levels.memory;
+        callers = new LoaderContext(name, context.loaderDecorator());
     }
 
     /** Runs a blocking loader on the calling thread, unless a timeout may end the call before the loader returns. */
@@ -67,13 +69,16 @@ final class LoadRunner<V> {
         requireNoRecursion(key);
         boolean mayTimeOut = !options.hardTimeout().isZero()
                 || (!options.softTimeout().isZero() && memory.table.retained(key) != null);
-        return context.await(
-                caller -> new Call(key, loader, caller, mayTimeOut ? context::executeBlocking : Runnable::run).start());
+        // Even without a timeout, an interrupt moves the load to another thread.
+        return callers.with(
+                loader,
+                carried -> context.await(caller ->
+                        new Call(key, carried, caller, mayTimeOut ? context::executeBlocking : Runnable::run).start()));
     }
 
     CompletableFuture<Hit<V>> getAsync(CacheKey key, Loader<V> loader) {
         requireNoRecursion(key);
-        return new Call(key, loader, context::execute, Runnable::run).start();
+        return callers.with(loader, carried -> new Call(key, carried, context::execute, Runnable::run).start());
     }
 
     private void requireNoRecursion(CacheKey key) {
@@ -90,8 +95,10 @@ final class LoadRunner<V> {
             return;
         }
         postponeRefresh(entry);
-        var unused = levels.read(key, Intent.REFRESH, context::execute)
-                .thenComposeAsync(answer -> reload(answer.ticket(), loader), context::executeBlocking)
+        var unused = callers.with(
+                        loader,
+                        carried -> levels.read(key, Intent.REFRESH, context::execute)
+                                .thenComposeAsync(answer -> reload(answer.ticket(), carried), context::executeBlocking))
                 .whenComplete((done, failure) -> {
                     refreshing.remove(key.address());
                     if (failure != null) {

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class SyncCaches implements AutoCloseable {
 
     private final RecipeRuntime runtime;
     private final @Nullable CacheStore givenStore;
+    private final @Nullable UnaryOperator<Runnable> loaderDecorator;
     private final Map<String, Definition> definitions = new ConcurrentSkipListMap<>();
     private final Map<Class<?>, PayloadFormat<?>> formats = new ConcurrentHashMap<>();
     private final List<Consumer<? super SyncCache<?, ?>>> observers = new CopyOnWriteArrayList<>();
@@ -45,6 +47,7 @@ public final class SyncCaches implements AutoCloseable {
     private SyncCaches(Builder builder) {
         runtime = builder.runtime.build();
         givenStore = builder.store;
+        loaderDecorator = builder.loaderDecorator;
     }
 
     /** Creates caches on the backend of the service. The caller closes the caches first and then the service. */
@@ -132,7 +135,7 @@ public final class SyncCaches implements AutoCloseable {
         OpenCaches caches = started;
         if (caches == null) {
             CacheStore store = givenStore == null ? runtime.service().openCacheStore() : givenStore;
-            caches = new OpenCaches(new CacheContext(store, runtime));
+            caches = new OpenCaches(new CacheContext(store, runtime, loaderDecorator));
             caches.start();
             started = caches;
         }
@@ -190,6 +193,7 @@ public final class SyncCaches implements AutoCloseable {
 
         private final RecipeRuntime.Builder runtime;
         private @Nullable CacheStore store;
+        private @Nullable UnaryOperator<Runnable> loaderDecorator;
 
         private Builder(SyncService service) {
             runtime = RecipeRuntime.builder(service, "caches")
@@ -199,6 +203,20 @@ public final class SyncCaches implements AutoCloseable {
         /** Sets a store other than that of the backend, such as a separate Redis. The caches close it. */
         public Builder store(CacheStore value) {
             store = Objects.requireNonNull(value, "store");
+            return this;
+        }
+
+        /**
+         * Sets the function that carries thread-local variables to a loader on another thread, as in a refresh, an
+         * asynchronous load or a load with a timeout. The caller's thread applies the function before each load. The
+         * returned task runs only if the load changes its thread, and must run the given task before it returns.
+         *
+         * <p>Without a function, or if it throws, the loader runs without the variables, and its cache warns once.
+         *
+         * @since 0.3.0
+         */
+        public Builder loaderDecorator(UnaryOperator<Runnable> value) {
+            loaderDecorator = Objects.requireNonNull(value, "loaderDecorator");
             return this;
         }
 

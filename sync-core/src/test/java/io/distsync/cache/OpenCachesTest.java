@@ -24,7 +24,8 @@ class OpenCachesTest {
     private final SyncService service = SyncService.local();
     private final OpenCaches caches = new OpenCaches(new CacheContext(
             service.openCacheStore(),
-            RecipeRuntime.builder(service, "caches").time(time).scheduler(time).build()));
+            RecipeRuntime.builder(service, "caches").time(time).scheduler(time).build(),
+            null));
 
     @BeforeEach
     void open() {

@@ -3,7 +3,10 @@ package io.distsync.internal.cache;
 import io.distsync.backend.Payload;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cache that can capture a key and a value for a later write, such as one at the end of a transaction. Each cache of
@@ -31,6 +34,9 @@ public interface DeferrableCache<V> {
      * @param ids the {@linkplain PinnedKey#id ids} of the keys, or none to clear the cache
      */
     List<Payload> invalidationsOf(List<String> ids);
+
+    /** Returns a future whose dependent actions see the thread-local variables of the calling thread after a miss. */
+    <T extends @Nullable Object> CompletableFuture<T> inCallerContext(CompletableFuture<T> lookup, Predicate<T> isMiss);
 
     /** Returns whether a completed write still waits for the delivery of its invalidation. */
     boolean hasUndelivered();

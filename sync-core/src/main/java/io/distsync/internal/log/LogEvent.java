@@ -102,7 +102,19 @@ public enum LogEvent implements DocumentedLogEvent {
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),
     LOCK_LOST_IN_CALL(
-            "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running"),
+            "sync.lock.lost_in_call", Level.WARN, "a method or an action lost its lock or permit while it was running"),
+    LOCK_RELEASED_EARLY(
+            "sync.lock.released_early",
+            Level.WARN,
+            "a lock was acquired and released inside a transaction, so it did not cover the commit; logged once per method"),
+    WRITE_NOT_ROLLED_BACK(
+            "sync.transaction.write_not_rolled_back",
+            Level.WARN,
+            "a transaction rolled back after an ordinary write; logged once per method"),
+    SELF_INVOCATION(
+            "sync.startup.self_invocation",
+            Level.WARN,
+            "a bean calls its own annotated method, which bypasses the proxy"),
     CONFIG_APPLIED("sync.config.applied", Level.INFO, "this node uses new versions of the configuration documents"),
     CONFIG_REJECTED(
             "sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
@@ -136,6 +148,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
     CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),
     CONFIG_IMPORTED("sync.config.imported", Level.INFO, "the application starts with these stored versions"),
+    CONFIG_REBOUND(
+            "sync.config.rebound",
+            Level.WARN,
+            "Spring Cloud changed a mutable properties bean that other threads may be reading; logged once per bean"),
     CONFIG_NOT_LIVE("sync.config.not_live", Level.WARN, "a `LiveProperties` cannot follow its bean"),
     PROJECTION_FAILED(
             "sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
@@ -173,10 +189,30 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.cache.uncopyable",
             Level.WARN,
             "a cache with `copy-values` cannot copy a value, so it does not cache it; logged once per cache"),
+    CACHE_MUTABLE_VALUE(
+            "sync.cache.mutable_value",
+            Level.WARN,
+            "callers receive the same mutable value, because it cannot be copied exactly; logged once per cache"),
+    CACHE_CONTEXT_LOST(
+            "sync.cache.context_lost",
+            Level.WARN,
+            "a loader ran without the thread-local variables of its caller; logged once per cache"),
+    CACHE_KEY_TYPE_DIFFERS(
+            "sync.cache.key_type_differs",
+            Level.WARN,
+            "an eviction missed an entry whose key is the same number in another type; logged once per cache"),
     CACHE_UNSHARED(
             "sync.cache.unshared",
             Level.WARN,
             "a value is too large or cannot be encoded, so it stays in the memory of one node; logged once per cache"),
+    JOBS_AT_LEAST_ONCE(
+            "sync.jobs.at_least_once",
+            Level.WARN,
+            "the transaction of a `@SyncJob` method cannot finish its run; logged once per job"),
+    JOBS_QUARTZ_WEEKDAYS(
+            "sync.jobs.quartz_weekdays",
+            Level.WARN,
+            "a cron expression in the syntax of Quartz has numbers for the days of the week"),
     JOBS_TASK_FAILED("sync.jobs.task_failed", Level.ERROR, "the task of a job threw"),
     JOBS_ATTEMPT_ENDED(
             "sync.jobs.attempt_ended",

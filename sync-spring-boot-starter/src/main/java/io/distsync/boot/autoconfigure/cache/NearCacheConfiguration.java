@@ -11,6 +11,8 @@ import io.distsync.time.TimeSource;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -19,6 +21,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.support.CompositeTaskDecorator;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Configures {@link SyncCaches}, which opens no thread or connection before its first cache. */
 @Configuration(proxyBeanMethods = false)
@@ -37,9 +42,19 @@ class NearCacheConfiguration {
     @Bean
     @ConditionalOnMissingBean
     SyncCaches syncCaches(
-            ActiveService active, SyncProperties properties, TimeSource time, Optional<SeparateCacheStore> separate) {
+            ActiveService active,
+            SyncProperties properties,
+            TimeSource time,
+            Optional<SeparateCacheStore> separate,
+            ListableBeanFactory beans) {
         SyncCaches.Builder builder = SyncCaches.builder(active.service()).time(time);
         separate.flatMap(store -> store.open(properties, time)).ifPresent(builder::store);
+        if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, TaskDecorator.class, true, false).length > 0) {
+            // A decorator may depend on a bean that uses a cache.
+            SingletonSupplier<TaskDecorator> decorators = SingletonSupplier.of(() -> new CompositeTaskDecorator(
+                    beans.getBeanProvider(TaskDecorator.class).orderedStream().toList()));
+            builder.loaderDecorator(task -> decorators.obtain().decorate(task));
+        }
         return builder.build();
     }
 

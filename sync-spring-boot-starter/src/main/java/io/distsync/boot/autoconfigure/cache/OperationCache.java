@@ -1,7 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import io.distsync.internal.cache.DeferrableCache;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -48,7 +50,9 @@ final class OperationCache extends SpringCache {
     public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
         hasRead = true;
         // Spring calls the method on the thread that completes this future, and a transaction is bound to its thread.
-        return transactions.seesUncommittedData() ? CompletableFuture.completedFuture(get(key)) : super.retrieve(key);
+        return transactions.seesUncommittedData()
+                ? CompletableFuture.completedFuture(get(key))
+                : ((DeferrableCache<?>) cache).inCallerContext(super.retrieve(key), Objects::isNull);
     }
 
     @Override
