@@ -286,6 +286,11 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     }
 
     @Override
+    public boolean isJoined() {
+        return joined;
+    }
+
+    @Override
     public Finish prepareFinish() {
         Version unfinished = joined ? token : null;
         joined = true; // Before the check, so that a task that returns on another thread sees it or fails the check.

@@ -8,4 +8,7 @@ public interface RunState {
 
     /** Returns whether a shutdown has begun, so that an exception hands the run over instead of failing it. */
     boolean isDraining();
+
+    /** Returns whether a transaction has tried to finish the run. */
+    boolean isJoined();
 }

@@ -9,18 +9,22 @@ import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.job.JobOutcome;
 import io.distsync.job.JobRecord;
 import io.distsync.job.SyncJobs;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs a transactional job on H2, with and without the store of a test. */
+@ExtendWith(OutputCaptureExtension.class)
 class InMemoryTransactionalJobsTest {
 
     @EnableTransactionManagement
@@ -40,7 +44,8 @@ class InMemoryTransactionalJobsTest {
 
     @ParameterizedTest
     @CsvSource({"true, SUCCEEDED", "false, FAILED"})
-    void onlyTheStoreOfATestFinishesTheRunWithTheTransaction(boolean testStore, JobOutcome outcome) {
+    void onlyTheStoreOfATestFinishesTheRunWithTheTransaction(
+            boolean testStore, JobOutcome outcome, CapturedOutput output) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         DataSourceAutoConfiguration.class,
@@ -58,6 +63,8 @@ class InMemoryTransactionalJobsTest {
                     assertThat(jobs.history("job"))
                             .extracting(JobRecord::outcome)
                             .containsExactly(outcome);
+                    assertThat(output.getAll().contains("Job 'job' runs at least once"))
+                            .isEqualTo(!testStore);
                 });
     }
 }

@@ -32,9 +32,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -58,6 +61,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs {@link SyncJob} methods with {@link Transactional} on PostgreSQL. */
 @ServerTest
+@ExtendWith(OutputCaptureExtension.class)
 class TransactionalJobsTest {
 
     private static final String NEVER = "0 0 0 29 2 MON";
@@ -282,9 +286,11 @@ class TransactionalJobsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"readOnly", "otherDatabase"})
-    void transactionThatCannotBeJoinedFinishesNothing(String job) {
+    void transactionThatCannotBeJoinedFinishesNothing(String job, CapturedOutput output) {
         assertThat(run(job, run -> {}).outcome()).isEqualTo(SUCCEEDED);
         assertThat(run(job, run -> failAfterCommit()).outcome()).isEqualTo(FAILED);
+        assertThat(run(job, run -> {}).outcome()).isEqualTo(SUCCEEDED);
+        assertThat(output).containsOnlyOnce("Job '" + job + "' runs at least once");
     }
 
     @ParameterizedTest

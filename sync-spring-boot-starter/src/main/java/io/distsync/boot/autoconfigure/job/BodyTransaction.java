@@ -1,9 +1,14 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -11,22 +16,27 @@ import org.springframework.util.ClassUtils;
 /** Ties a run to the transaction around the body of its method. Only the job's thread uses it. */
 final class BodyTransaction implements MethodInterceptor {
 
+    private static final Logger log = LoggerFactory.getLogger(BodyTransaction.class);
+
     private static final boolean SUPPORTED = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             BodyTransaction.class.getClassLoader());
 
     private final JobRun run;
     private final @Nullable JobTransactions transactions;
+    private final AtomicBoolean warned;
     private boolean uncommitted;
 
-    BodyTransaction(JobRun run, @Nullable JobTransactions transactions) {
+    /** @param warned whether an earlier run of the job has reported a commit without the finish */
+    BodyTransaction(JobRun run, @Nullable JobTransactions transactions, AtomicBoolean warned) {
         this.run = run;
         this.transactions = transactions;
+        this.warned = warned;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation body) throws Throwable {
-        uncommitted = SUPPORTED && Completion.register(() -> uncommitted = false);
+        uncommitted = SUPPORTED && Completion.register(this::onCommit);
         if (!uncommitted || transactions == null) {
             return body.proceed();
         }
@@ -38,6 +48,19 @@ final class BodyTransaction implements MethodInterceptor {
         }
         transactions.finishBeforeCommit(run);
         return null;
+    }
+
+    private void onCommit() {
+        uncommitted = false;
+        if (run instanceof RunState state && !state.isJoined() && !state.isSkipped() && !warned.getAndSet(true)) {
+            LogEvent.JOBS_AT_LEAST_ONCE
+                    .on(log)
+                    .log(
+                            "Job '{}' runs at least once, because its transaction cannot finish the run; a crash after the commit"
+                                    + " repeats the work. Make the work idempotent, or use sync.mode=jdbc and a read-write"
+                                    + " transaction on the store's database, with a JDBC or JPA transaction manager bean",
+                            run.job());
+        }
     }
 
     /** Returns whether the last execution of the body had a transaction that has not committed. */

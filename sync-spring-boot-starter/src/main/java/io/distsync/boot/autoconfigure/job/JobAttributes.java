@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
@@ -16,12 +17,16 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.StringValueResolver;
 
 /** Resolves the attributes of a {@link SyncJob} annotation. Each failure names the method and the attribute. */
 record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver placeholders, Defaults defaults) {
+
+    private static final Logger log = LoggerFactory.getLogger(JobAttributes.class);
 
     private static final String DISABLED = "-";
     private static final int MAX_NAME_LENGTH = 500;
@@ -92,6 +97,14 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
             }
             return parsed;
         });
+        if (cron.hasQuartzWeekdays()) {
+            LogEvent.JOBS_QUARTZ_WEEKDAYS
+                    .on(log)
+                    .log(
+                            "In the cron expression '{}' of {}, day 1 is Monday, but Quartz counts from Sunday. Use names such as MON",
+                            expression,
+                            method.place());
+        }
         if (declared != null || !defaults.clustered()) {
             return cron.toSchedule();
         }

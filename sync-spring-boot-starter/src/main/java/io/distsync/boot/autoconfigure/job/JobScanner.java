@@ -17,6 +17,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
@@ -127,7 +128,8 @@ final class JobScanner implements SmartInitializingSingleton, DisposableBean {
                 jobs,
                 beans.getBeanProvider(JobTransactions.class).getIfAvailable(),
                 FormerLock.of(method, attributes, beans, testClock).orElse(null),
-                testClock);
+                testClock,
+                new AtomicBoolean());
         try {
             if (group == null) {
                 jobs.schedule(name, schedule, options, task);

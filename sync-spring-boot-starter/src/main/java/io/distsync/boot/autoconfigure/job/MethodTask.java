@@ -11,6 +11,7 @@ import io.distsync.lock.LockNotAcquiredException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,8 @@ record MethodTask(
         SyncJobs jobs,
         @Nullable JobTransactions transactions,
         @Nullable FormerLock lock,
-        boolean testClock)
+        boolean testClock,
+        AtomicBoolean warnedOfRepeats)
         implements JobTask {
 
     private static final Logger log = LoggerFactory.getLogger(MethodTask.class);
@@ -45,7 +47,7 @@ record MethodTask(
 
     /** Returns whether the call has reached the body. */
     private boolean call(JobRun run, Object bean) throws Exception {
-        BodyTransaction transaction = new BodyTransaction(run, transactions);
+        BodyTransaction transaction = new BodyTransaction(run, transactions, warnedOfRepeats);
         JobCall call = new JobCall(run, method.method(), transaction, testClock);
         try {
             call.invoke(bean);
