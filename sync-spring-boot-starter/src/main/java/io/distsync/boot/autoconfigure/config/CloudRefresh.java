@@ -39,10 +39,11 @@ final class CloudRefresh implements SmartLifecycle {
 
     @Override
     public void start() {
-        subscription = live.onChange(this::publish);
+        subscription = live.onBinding(this::publish);
     }
 
-    private void publish(ConfigSnapshot snapshot) {
+    private void publish(PropertiesBinder.Result result) {
+        ConfigSnapshot snapshot = result.snapshot();
         Set<String> keys = new TreeSet<>();
         snapshot.documents()
                 .forEach(document -> keys.addAll(document.changedKeys(published.document(document.profile()))));
@@ -52,7 +53,7 @@ final class CloudRefresh implements SmartLifecycle {
         }
         try {
             if (properties.publishEvent()) {
-                context.publishEvent(new EnvironmentChangeEvent(context, keys));
+                context.publishEvent(new CloudRefreshRebinder.StoredChange(context, keys, result.inputs()));
             }
         } finally {
             // Spring Cloud writes back the levels that it has read, and Jasypt the sources. Both may miss a later

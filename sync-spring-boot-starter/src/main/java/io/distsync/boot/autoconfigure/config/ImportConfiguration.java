@@ -79,6 +79,11 @@ class ImportConfiguration {
                 LiveEnvironment live, ApplicationContext context, SyncConfigProperties properties) {
             return new CloudRefresh(live, context, properties);
         }
+
+        @Bean
+        CloudRefreshRebinder syncConfigCloudRebinder(LiveEnvironment live, ApplicationContext context) {
+            return new CloudRefreshRebinder(live, context);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -13,6 +13,7 @@ import io.distsync.config.SyncConfig;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +100,23 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
 
     Subscription onChange(Consumer<ConfigSnapshot> listener) {
         return live.onChange(bindings -> listener.accept(bindings.snapshot()));
+    }
+
+    Subscription onBinding(Consumer<PropertiesBinder.Result> listener) {
+        return live.onChange(bindings -> listener.accept(bindings.result()));
+    }
+
+    /** Returns the types whose keys the store may set. */
+    List<PropertiesType> types() {
+        return binder.types();
+    }
+
+    /** Returns what the container has read for a bean, if that is known. */
+    Optional<List<String>> originalInputs(PropertiesType type) {
+        return Optional.ofNullable(first.get())
+                .filter(result ->
+                        result.snapshot().equals(binder.originalSnapshot(type).orElse(initial)))
+                .map(result -> result.inputs().get(type.beanName()));
     }
 
     /** Sets the sources and the recently changed log levels again, after other code may have set older ones. */

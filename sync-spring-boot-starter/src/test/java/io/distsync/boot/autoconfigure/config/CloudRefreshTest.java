@@ -32,9 +32,15 @@ class CloudRefreshTest extends ConfigApplications {
     static class MutablePool {
 
         volatile String name = "";
+        final List<String> assigned = new CopyOnWriteArrayList<>();
+
+        public String getName() {
+            return name;
+        }
 
         public void setName(String name) {
             this.name = name;
+            assigned.add(name);
         }
     }
 
@@ -80,6 +86,42 @@ class CloudRefreshTest extends ConfigApplications {
         assertThat(app.bean(MutablePool.class).name).isEqualTo("new");
         assertThat(app.bean(Cloud.class).events).containsExactly(Set.of("pool.name"));
         assertThat(output).doesNotContain("listener failed", Pool.class.getName());
+    }
+
+    @Test
+    void onlyAChangeOfItsOwnPropertiesResetsABean(CapturedOutput output) {
+        App app = start(application(Cloud.class), "--pool.name=n${pool.max-connections:1}");
+        MutablePool pool = app.bean(MutablePool.class);
+
+        publish(app, "logging.level.unrelated=warn");
+        assertThat(pool.assigned).containsExactly("n1");
+        assertThat(output).doesNotContain("Spring Cloud has rebound");
+
+        publish(app, "pool.max-connections=2");
+        publish(app, "pool.max-connections=3");
+        assertThat(pool.name).isEqualTo("n3");
+        assertThat(output).containsOnlyOnce("Spring Cloud has rebound").contains("MutablePool", "LiveProperties");
+    }
+
+    @Test
+    void changeBackToTheValueBeforeARefreshIsBound() throws IOException {
+        file("application.yaml", "spring.config.import: 'optional:sync:'", "pool.name: first");
+        App app = start(application(Cloud.class));
+        file("application.yaml", "spring.config.import: 'optional:sync:'", "pool.name: second");
+        app.bean(ContextRefresher.class).refresh();
+        assertThat(app.bean(MutablePool.class).name).isEqualTo("second");
+
+        publish(app, "pool.name=first");
+
+        assertThat(app.bean(MutablePool.class).name).isEqualTo("first");
+    }
+
+    /** Waits for the listener of the application, which runs after the rebinding. */
+    private void publish(App app, String property) {
+        List<Set<String>> events = app.bean(Cloud.class).events;
+        int before = events.size();
+        app.set(property);
+        eventually().until(() -> events.size() > before);
     }
 
     @Test
