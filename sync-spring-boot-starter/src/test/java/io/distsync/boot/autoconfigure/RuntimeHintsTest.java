@@ -164,6 +164,8 @@ class RuntimeHintsTest {
                         "ConsoleHeaders java.lang.Class.getClassLoader",
                         "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",
                         "RaftExportListener org.springframework.util.ClassUtils.isPresent",
+                        // A native image has no class files, and omits this check.
+                        "SelfInvocations java.lang.Class.getResourceAsStream",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
                         // Cached values, which each application must register itself.

@@ -1,17 +1,20 @@
 package io.distsync.boot.autoconfigure.method;
 
+import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
 
 /** Parses and caches the attributes of bean methods that have a given annotation. Thread-safe. */
 public final class AnnotatedMethods<A extends Annotation, M> {
@@ -30,6 +33,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
     private final Class<A> type;
     private final Reader<A, M> reader;
     private final Map<MethodClassKey, M> read = new ConcurrentHashMap<>();
+    private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
     /** Creates an empty cache that parses annotations of the given type with the reader. */
     public AnnotatedMethods(Class<A> type, Reader<A, M> reader) {
@@ -69,11 +73,16 @@ public final class AnnotatedMethods<A extends Annotation, M> {
      */
     void check(Object proxy) {
         Class<?> beanType = AopUtils.getTargetClass(proxy);
-        MethodIntrospector.selectMethods(beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation)
-                .keySet()
-                .forEach(method -> {
-                    InterceptedMethod.of(type, method, beanType).checkIntercepted(method, proxy);
-                    M unused = of(method, beanType);
-                });
+        Set<Method> annotated = MethodIntrospector.selectMethods(
+                        beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation)
+                .keySet();
+        annotated.forEach(method -> {
+            InterceptedMethod.of(type, method, beanType).checkIntercepted(method, proxy);
+            M unused = of(method, beanType);
+        });
+        // A direct call of a job's method is an ordinary call, with or without the proxy.
+        if (type != SyncJob.class && checked.add(beanType)) {
+            SelfInvocations.report(ClassUtils.getUserClass(beanType), type, annotated);
+        }
     }
 }
