@@ -141,6 +141,9 @@ class NativeImageMetadataTest {
                         "io.distsync.backup.Rules java.lang.Class.getClassLoader",
                         "io.distsync.backup.Rules java.util.ServiceLoader.load",
                         "io.distsync.backup.Rules java.util.ServiceLoader.stream",
+                        "io.distsync.internal.concurrent.TransactionWatch$Provided java.lang.Class.getClassLoader",
+                        "io.distsync.internal.concurrent.TransactionWatch$Provided java.util.ServiceLoader.findFirst",
+                        "io.distsync.internal.concurrent.TransactionWatch$Provided java.util.ServiceLoader.load",
                         // The scripts.
                         "io.distsync.backend.redis.Scripts java.lang.Class.getResourceAsStream");
     }

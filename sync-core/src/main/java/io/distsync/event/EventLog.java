@@ -152,7 +152,14 @@ final class EventLog<E> {
     }
 
     AppendResult await(PendingAppend append) {
-        return appender.await(append);
+        AppendResult result = appender.await(append);
+        topic.watchForRollback();
+        return result;
+    }
+
+    CompletableFuture<AppendResult> toFuture(PendingAppend append) {
+        topic.watchForRollback();
+        return append.toFuture(topic::complete);
     }
 
     /** Encodes the events on the caller's thread, and queues the append that the function creates from them. */

@@ -131,7 +131,7 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Starts an {@link #append}. Only appends to the same stream keep the order of their calls. Cancelling succeeds only before the append is sent. */
     public CompletableFuture<AppendResult> appendAsync(String stream, Expected expected, List<? extends E> events) {
-        return submit(stream, expected, events).toFuture(log.topic()::complete);
+        return log.toFuture(submit(stream, expected, events));
     }
 
     /**
@@ -148,7 +148,7 @@ public final class EventStore<E> implements AutoCloseable {
     /** Starts an {@link #appendOnce}. */
     public CompletableFuture<AppendResult> appendOnceAsync(
             String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
-        return submitOnce(stream, expected, events).toFuture(log.topic()::complete);
+        return log.toFuture(submitOnce(stream, expected, events));
     }
 
     private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {

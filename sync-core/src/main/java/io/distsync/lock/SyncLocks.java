@@ -5,6 +5,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.LeaseQueues;
 import io.distsync.internal.queue.LockRequest;
@@ -93,7 +94,10 @@ public final class SyncLocks implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      */
     public Optional<LockGrant> tryLock(String name, Duration wait, LockOptions options) {
-        return queues.acquire(request(name, wait, options), LockGrant::new);
+        return queues.acquire(request(name, wait, options), handle -> {
+            TransactionWatch.get().onLock(name, handle.ended());
+            return new LockGrant(handle);
+        });
     }
 
     /** Calls {@link #tryLockAsync(String, Duration, LockOptions)} with the default options. */

@@ -63,10 +63,10 @@ public final class Permit implements AutoCloseable {
         return handle.releaseAsync();
     }
 
-    /** Calls {@link #release()} and ignores the result. */
+    /** Calls {@link #release()}, and logs a warning if that reveals a loss. */
     @Override
     public void close() {
-        Release unused = release();
+        handle.close();
     }
 
     @Override

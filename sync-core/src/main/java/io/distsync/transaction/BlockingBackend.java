@@ -11,6 +11,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The first failure ends the call. The engine receives a substitute that it never retries, and the caller receives the
  * original exception.
  */
-abstract class BlockingBackend implements SyncBackend {
+abstract class BlockingBackend implements SyncBackend, TransactionWatch.Joined {
 
     private @Nullable RuntimeException failure;
 

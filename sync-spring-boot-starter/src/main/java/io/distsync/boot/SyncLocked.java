@@ -37,8 +37,9 @@ import org.springframework.core.annotation.AliasFor;
  * transaction run in turn: the lock is busy for a call until the stage of the previous call completes.
  *
  * <p><b>Fencing.</b> {@link SyncLockedGrants} provides the grant and its fencing token during the call. A lock can be
- * lost while the method runs (see {@link io.distsync.lock.LockGrant}). The loss is logged, and the caller still
- * receives the method's result.
+ * lost while the method runs (see {@link io.distsync.lock.LockGrant}). The loss is logged. A read-write transaction
+ * that the method starts with {@code @Transactional}, or joins, then rolls back with a {@link
+ * io.distsync.error.NotAppliedException}. Without one, the caller receives the result, because the work is done.
  *
  * <p>All attributes except {@link #onBusy} may contain placeholders ({@code ${…}}). Durations have a format such as
  * {@code 500ms}, {@code 5s} or {@code PT5S}.

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class Hold {
     private final long sinceNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+    private final AtomicBoolean lossReported = new AtomicBoolean();
     private int openHandles = 1;
     private Scheduler.@Nullable Cancellable maximumHoldTimer;
 
@@ -121,6 +123,11 @@ final class Hold {
 
     void onLost(Consumer<LossReason> callback) {
         var unused = lost.thenAccept(reason -> queue.runtime().callbacks().execute(() -> callback.accept(reason)));
+    }
+
+    /** Returns {@code true} only for the first call. */
+    boolean claimLossReport() {
+        return !lossReported.getAndSet(true);
     }
 
     void notifyLost(LossReason reason) {

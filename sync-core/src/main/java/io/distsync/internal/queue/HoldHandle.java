@@ -1,6 +1,7 @@
 package io.distsync.internal.queue;
 
 import io.distsync.internal.concurrent.HelpingWaiter;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
@@ -8,13 +9,18 @@ import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One reference to a hold, which can be released once. Lock grants and permits delegate to this class. */
 public final class HoldHandle {
+
+    private static final Logger log = LoggerFactory.getLogger(HoldHandle.class);
 
     private final Hold hold;
     private final AtomicReference<@Nullable CompletableFuture<Release>> released = new AtomicReference<>();
@@ -80,6 +86,34 @@ public final class HoldHandle {
                     ? outcome.join()
                     : Release.RELEASED;
         }
+    }
+
+    /** Releases this handle for a caller that does not look at the result, and therefore logs a loss. */
+    public void close() {
+        boolean first = released.get() == null;
+        if (release() == Release.ALREADY_LOST && first && hold.claimLossReport()) {
+            logLoss(log, hold.queue().toString(), "its holder");
+        }
+    }
+
+    /**
+     * Logs that code has run to its end without its lock or permit.
+     *
+     * @param held the kind and the name, as in "lock 'a'"
+     */
+    public static void logLoss(Logger log, String held, String running) {
+        LogEvent.LOCK_LOST_IN_CALL
+                .on(log)
+                .log(
+                        "{} was lost while {} was running, so another holder may have run at the same time. Check isValid()"
+                                + " in long work, and protect its writes with a fence",
+                        Character.toUpperCase(held.charAt(0)) + held.substring(1),
+                        running);
+    }
+
+    /** Returns a stage that completes when the hold is released or lost. */
+    public CompletionStage<Void> ended() {
+        return hold.ended();
     }
 
     /** Releases this handle without blocking. The future completes on a callback thread. */

@@ -12,6 +12,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SpanOutcomes;
@@ -61,6 +62,14 @@ public final class RawTopic {
     public void requireNotHeld() {
         if (context.heldTopics().isUsed()) {
             context.heldTopics().requireFree(HeldTopics.Lock.head(map.topic().name()));
+        }
+    }
+
+    /** Records an append for the transaction of the calling thread, whose rollback does not undo it. */
+    public void watchForRollback() {
+        if (TransactionWatch.get().isInTransaction() && !(context.backend() instanceof TransactionWatch.Joined)) {
+            String name = map.givenName();
+            TransactionWatch.get().onWrite("event store '" + name.substring(name.indexOf(':') + 1) + "'");
         }
     }
 

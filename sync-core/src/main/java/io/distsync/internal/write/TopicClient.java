@@ -1,5 +1,8 @@
 package io.distsync.internal.write;
 
+import io.distsync.CasResult;
+import io.distsync.CommitOutcome;
+import io.distsync.TopicOwner;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -8,6 +11,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.message.Text;
@@ -96,6 +100,20 @@ final class TopicClient<T> {
                     held.requireFree(new HeldTopics.Lock(topic, fence.name()));
                 }
             }
+        }
+    }
+
+    /**
+     * Records an application's write for the transaction of the calling thread, whose rollback does not undo it.
+     *
+     * @param result the result of the write, or {@code null} if it is pending
+     */
+    void watchForRollback(@Nullable Object result) {
+        if (TransactionWatch.get().isInTransaction()
+                && !(context.backend() instanceof TransactionWatch.Joined)
+                && !(result instanceof CasResult.Conflict || result instanceof CommitOutcome.Conflict)
+                && TopicOwner.of(format.topic().name()).isEmpty()) {
+            TransactionWatch.get().onWrite("topic '" + givenName() + "'");
         }
     }
 

@@ -61,13 +61,18 @@ final class UpdatePipeline<T> {
         operation.markBlocking();
         submit(operation);
         spin(operation);
-        return operation.await();
+        R result = operation.await();
+        client.watchForRollback(result);
+        return result;
     }
 
     /** Submits the operation. The executor, or else the dispatcher, processes the reply and completes the future. */
     <R> CompletableFuture<R> start(WriteOperation<T, R> operation, @Nullable Executor executor) {
         operation.continueOn(executor);
         submit(operation);
+        if (executor == null) { // Only recipes pass an executor.
+            client.watchForRollback(null);
+        }
         return operation.future();
     }
 

@@ -12,16 +12,23 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
 
+import io.distsync.CasResult;
 import io.distsync.DistributedSync;
 import io.distsync.MapReplica;
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.error.NotAppliedException;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
+import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.transaction.SyncTransaction;
+import io.distsync.version.Version;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -40,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +55,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -74,6 +84,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 @ServerTest
+@ExtendWith(OutputCaptureExtension.class)
 class SyncTransactionsTest {
 
     @SuppressWarnings("NullAway.Init") // JUnit starts the context before it creates an instance.
@@ -84,6 +95,8 @@ class SyncTransactionsTest {
     private final SyncService sync = context.getBean(SyncService.class);
     private final SyncTransactions transactions = context.getBean(SyncTransactions.class);
     private final JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+
+    record Noted(int number) {}
 
     @Entity(name = "note")
     static class Note {
@@ -203,6 +216,62 @@ class SyncTransactionsTest {
 
         in(manager, work);
         assertThat(List.of(rows(), stored())).containsOnly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"update", "async", "map", "append"})
+    void ordinaryWriteThatSurvivesARollbackIsReportedOnce(String kind, CapturedOutput output) {
+        try (EventStore<Noted> events =
+                        EventStore.open(sync, id, EventTypes.of(Noted.class).with("noted", Noted.class));
+                SyncMap<Integer> map = sync.map(stock)) {
+            Consumer<TransactionStatus> work = status -> {
+                switch (kind) {
+                    case "update" -> sync.optimisticUpdate(stock, n -> n + 1);
+                    case "async" ->
+                        sync.optimisticUpdateAsync(stock, n -> n + 1).join();
+                    case "map" -> map.put("key", 1);
+                    default -> events.append("stream", Expected.any(), List.of(new Noted(1)));
+                }
+                status.setRollbackOnly();
+            };
+            in("jdbc", work);
+            in("jpa", work);
+        }
+
+        assertThat(output).containsOnlyOnce("did not undo").contains(id, "SyncTransactions.current()");
+    }
+
+    @Test
+    void rollbackToASavepointReportsOnlyLaterWrites(CapturedOutput output) {
+        in("jdbc", status -> {
+            sync.send(stock, 1);
+            in(PROPAGATION_NESTED, TransactionStatus::setRollbackOnly);
+            assertThat(output).doesNotContain("did not undo");
+
+            in(PROPAGATION_NESTED, nested -> {
+                sync.send(stock, 2);
+                nested.setRollbackOnly();
+            });
+        });
+
+        assertThat(output).containsOnlyOnce("did not undo");
+    }
+
+    @Test
+    void rollbackWithoutAnOrdinaryWriteReportsNothing(CapturedOutput output) {
+        in("jdbc", status -> sync.send(stock, 1));
+        try (EventStore<Noted> events =
+                EventStore.open(sync, id, EventTypes.of(Noted.class).with("noted", Noted.class))) {
+            in("jdbc", status -> {
+                in(PROPAGATION_NOT_SUPPORTED, none -> sync.send(stock, 2));
+                assertThat(sync.compareAndSet(stock, Version.ABSENT, 3)).isInstanceOf(CasResult.Conflict.class);
+                context.getBean(SyncLocks.class).runWithLock(id, Duration.ZERO, grant -> increment());
+                transactions.current().append(events, "stream", Expected.any(), List.of(new Noted(1)));
+                status.setRollbackOnly();
+            });
+        }
+
+        assertThat(output).doesNotContain("did not undo");
     }
 
     @Test

@@ -2,9 +2,10 @@ package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.internal.method.CallerTransaction;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
-import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.queue.HoldHandle;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockNotAcquiredException;
@@ -61,6 +62,23 @@ final class LockedInterceptor implements MethodInterceptor {
             throw e;
         }
         return grant == null ? method.method().nothing() : run(call, method, grant);
+    }
+
+    /** The inner advice of a locked method, which runs inside the method's own transaction. */
+    @Nullable
+    Object invokeBody(MethodInvocation body) throws Throwable {
+        grants.innermost().ifPresent(LockedInterceptor::rollBackIfLost);
+        return body.proceed();
+    }
+
+    private static void rollBackIfLost(LockGrant grant) {
+        CallerTransaction.checkBeforeCommit(() -> {
+            // A grant that was released in time is invalid too, and repeats the result of that release.
+            if (!grant.isValid() && grant.release() == Release.ALREADY_LOST) {
+                throw new NotAppliedException("lock '" + Text.printable(grant.name())
+                        + "' was lost before the commit, so the transaction was rolled back");
+            }
+        });
     }
 
     /** Returns the innermost call or transaction of the current thread that holds the lock. */
@@ -143,6 +161,7 @@ final class LockedInterceptor implements MethodInterceptor {
         if (kept == null) {
             return null;
         }
+        rollBackIfLost(kept);
         LockScope transaction = new LockScope(kept);
         String running = "the transaction around " + method.method().place();
         lifecycle.awaitAtShutdown(
@@ -173,7 +192,7 @@ final class LockedInterceptor implements MethodInterceptor {
     /** @param running a description of the code that ran under the lock */
     private static void warnIfLost(Release release, LockGrant grant, String running) {
         if (release == Release.ALREADY_LOST) {
-            LogEvent.LOCK_LOST_IN_CALL.on(log).log("Lock '{}' was lost while {} was running", grant.name(), running);
+            HoldHandle.logLoss(log, "lock '" + Text.printable(grant.name()) + "'", running);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
 import io.distsync.internal.queue.MinimumHoldMarkers;
 import io.distsync.lock.LockGrant;
@@ -32,6 +33,7 @@ final class MinimumHold {
             begun = begin(granted.name(), time);
         } finally {
             if (!begun) {
+                CallerTransaction.ignoreLock(granted.name());
                 granted.close();
             }
         }

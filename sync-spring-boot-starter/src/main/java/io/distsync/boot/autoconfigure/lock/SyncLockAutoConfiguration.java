@@ -78,4 +78,17 @@ public final class SyncLockAutoConfiguration {
                 AnnotatedMethodPostProcessor.LOCKS,
                 environment);
     }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotatedMethodPostProcessor syncLockedBodyPostProcessor(
+            LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, Environment environment) {
+        AnnotatedMethodPostProcessor processor = new AnnotatedMethodPostProcessor(
+                methods.methods(),
+                body -> interceptor.getObject().invokeBody(body),
+                AnnotatedMethodPostProcessor.LOCKS + 1,
+                environment);
+        processor.setBeforeExistingAdvisors(false);
+        return processor;
+    }
 }

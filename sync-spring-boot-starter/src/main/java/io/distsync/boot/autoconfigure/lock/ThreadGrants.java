@@ -4,6 +4,7 @@ import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.lock.LockGrant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,12 @@ final class ThreadGrants {
 
     /** See {@link SyncLockedGrants#current}. */
     LockGrant current() {
-        return calls.mine().stream()
-                .findFirst()
-                .map(LockScope::grant)
+        return innermost()
                 .orElseThrow(() -> new IllegalStateException("the current thread is not in a @SyncLocked method"));
+    }
+
+    Optional<LockGrant> innermost() {
+        return calls.mine().stream().findFirst().map(LockScope::grant);
     }
 
     /** Returns the innermost call of the current thread that holds the lock. */

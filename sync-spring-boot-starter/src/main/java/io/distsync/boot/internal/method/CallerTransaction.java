@@ -1,7 +1,9 @@
 package io.distsync.boot.internal.method;
 
+import io.distsync.internal.concurrent.TransactionWatch;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.TransactionDefinition;
@@ -29,6 +31,47 @@ public final class CallerTransaction {
         return SUPPORTED && Completion.isJoinedBy(call)
                 ? Completion.register()
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** Runs a check before the current read-write transaction commits, if there is one. An exception rolls it back. */
+    public static void checkBeforeCommit(Runnable check) {
+        if (isWriting()) {
+            WatchedTransaction.current().addCheck(check);
+        }
+    }
+
+    /** Declares that no work has run under a lock, so that it may be released before the commit. */
+    public static void ignoreLock(String name) {
+        if (isWriting()) {
+            WatchedTransaction.current().removeLock(name);
+        }
+    }
+
+    private static boolean isWriting() {
+        return SUPPORTED && WatchedTransaction.isWriting();
+    }
+
+    /** Passes the calls of the core to the current transaction. */
+    public static final class Watch extends TransactionWatch {
+
+        @Override
+        public boolean isInTransaction() {
+            return isWriting();
+        }
+
+        @Override
+        public void onWrite(String target) {
+            if (isWriting()) {
+                WatchedTransaction.current().addWrite(target);
+            }
+        }
+
+        @Override
+        public void onLock(String name, CompletionStage<?> released) {
+            if (isWriting()) {
+                WatchedTransaction.current().addLock(name, released);
+            }
+        }
     }
 
     /** A separate class, because Spring's transaction support is optional. */

@@ -1,15 +1,16 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.SyncService;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.error.NotAppliedException;
 import io.distsync.lease.FencingToken;
-import io.distsync.lock.LockOptions;
+import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -36,6 +38,8 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests how locked methods interact with transactions and retries. */
@@ -137,17 +141,90 @@ class LocksAndTransactionsTest {
     }
 
     @Test
-    void lossBeforeTheEndOfTheTransactionIsLogged(CapturedOutput output) {
-        contexts.withUserConfiguration(BriefLocks.class).run(context -> {
-            SyncLocks locks = context.getBean(SyncLocks.class);
-            new TransactionTemplate(context.getBean(Transactions.class)).executeWithoutResult(status -> {
-                context.getBean(Ledger.class).book();
-                await().until(() -> held(locks).isEmpty());
+    @DisplayName("L21: the caller's transaction rolls back if the lock is lost after the method has returned")
+    void lossBeforeTheEndOfTheTransactionRollsItBack(CapturedOutput output) {
+        run(fixture -> {
+            assertThatThrownBy(() -> fixture.inTransaction(() -> {
+                        List<LockGrant> grants = new ArrayList<>();
+                        fixture.ledger().book(grant -> grants.add(grant.reenter()));
+                        lose(grants.get(0));
+                    }))
+                    .isInstanceOf(NotAppliedException.class);
+            assertThat(fixture.transactions().commits).isZero();
+        });
+        assertThat(output).containsOnlyOnce("Lock 'x' was lost while the transaction around");
+    }
+
+    @Test
+    @DisplayName("L21: the transaction of a method that has lost its lock rolls back")
+    void lossRollsBackTheMethodsOwnTransaction(CapturedOutput output) {
+        run(fixture -> {
+            assertThatThrownBy(() -> fixture.ledger().book(LocksAndTransactionsTest::lose))
+                    .isInstanceOf(NotAppliedException.class)
+                    .hasMessageContaining("lock 'x' was lost");
+            assertThat(fixture.transactions().commits).isZero();
+        });
+        assertThat(output).containsOnlyOnce("Lock 'x' was lost");
+    }
+
+    @Test
+    void methodThatReleasesItsLockItselfCommits() {
+        run(fixture -> {
+            fixture.ledger().book(LockGrant::close);
+            assertThat(fixture.transactions().commits).isOne();
+        });
+    }
+
+    @Test
+    void lossInAnActionIsReportedOnce(CapturedOutput output) {
+        run(fixture -> {
+            fixture.locks().runWithLock("kept", Duration.ZERO, LockGrant::close);
+            fixture.locks().runWithLock("y", Duration.ZERO, grant -> {
+                try (LockGrant inner = grant.reenter()) {
+                    lose(inner);
+                }
             });
         });
-        assertThat(output)
-                .contains("Lock 'x' was lost while the transaction around")
-                .contains("Ledger.book() was running");
+        assertThat(output).containsOnlyOnce("was lost").contains("Lock 'y'", "fence");
+    }
+
+    private static void lose(LockGrant grant) {
+        grant.limitHold(Duration.ofMillis(1));
+        await().until(() -> !grant.isValid());
+    }
+
+    @Test
+    void releaseBeforeTheCommitIsReportedOnce(CapturedOutput output) {
+        run(fixture -> {
+            fixture.inTransaction(() -> fixture.locks().runWithLock("early:1", Duration.ZERO, grant -> {}));
+            fixture.inTransaction(() -> fixture.locks().runWithLock("early:2", Duration.ZERO, grant -> {}));
+        });
+        assertThat(output).containsOnlyOnce("was released before").contains("'early:1'", "@SyncLocked");
+    }
+
+    @Test
+    void lockThatEnclosesItsTransactionIsNotReported(CapturedOutput output) {
+        run(fixture -> {
+            SyncLocks locks = fixture.locks();
+            locks.runWithLock("outside", Duration.ZERO, grant -> fixture.inTransaction(() -> {}));
+            fixture.inTransaction(() -> {
+                locks.runWithLock(
+                        "around", Duration.ZERO, grant -> fixture.ledger().bookInNewTransaction());
+                fixture.ledger().book();
+                LockGrant kept = locks.tryLock("kept", Duration.ZERO).orElseThrow();
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        kept.close();
+                        locks.runWithLock("after", Duration.ZERO, grant -> {});
+                    }
+                });
+            });
+            fixture.inTransaction(fixture.ledger()::report);
+            fixture.inTransaction(fixture.ledger()::report);
+        });
+        assertThat(output).doesNotContain("was released before");
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
     @Test
@@ -204,17 +281,6 @@ class LocksAndTransactionsTest {
         }
     }
 
-    @Configuration(proxyBeanMethods = false)
-    static class BriefLocks {
-
-        @Bean
-        SyncLocks briefLocks(SyncService service) {
-            return SyncLocks.builder(service)
-                    .defaults(LockOptions.defaults().withMaximumHold(Duration.ofMillis(200)))
-                    .build();
-        }
-    }
-
     static class Ledger {
 
         private final SyncLockedGrants grants;
@@ -232,6 +298,12 @@ class LocksAndTransactionsTest {
         @SyncLocked(name = "x", waitFor = "0s")
         void book() {
             tokens.add(grants.current().token());
+        }
+
+        @Transactional
+        @SyncLocked(name = "x", waitFor = "0s")
+        void book(Consumer<LockGrant> work) {
+            work.accept(grants.current());
         }
 
         @Transactional(propagation = Propagation.REQUIRES_NEW)
@@ -271,6 +343,7 @@ class LocksAndTransactionsTest {
         final transient List<String> heldAtEnd = new ArrayList<>();
         private final transient SyncLocks locks;
         private int depth;
+        private int commits;
 
         Transactions(SyncLocks locks) {
             this.locks = locks;
@@ -302,6 +375,7 @@ class LocksAndTransactionsTest {
 
         @Override
         protected void doCommit(DefaultTransactionStatus status) {
+            commits++;
             end();
         }
 
