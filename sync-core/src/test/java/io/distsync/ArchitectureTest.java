@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.read.TopicViews;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
@@ -128,10 +129,11 @@ class ArchitectureTest {
             .because("TopicRuntime connects them");
 
     @ArchTest
-    static final ArchRule recipesUseTheEngineThroughTwoTypes = noClasses()
+    static final ArchRule recipesUseTheEngineThroughThreeTypes = noClasses()
             .that(RECIPES)
             .should()
-            .dependOnClassesThat(resideInAnyPackage(ENGINE).and(not(belongToAnyOf(RecipeMap.class, RawTopic.class))))
+            .dependOnClassesThat(resideInAnyPackage(ENGINE)
+                    .and(not(belongToAnyOf(RecipeMap.class, RawTopic.class, FirstLoad.class))))
             .because("a recipe is built on the API, and must not depend on how the engine works");
 
     @ArchTest

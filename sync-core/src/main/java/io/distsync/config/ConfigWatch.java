@@ -7,6 +7,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Subscription;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.Listeners;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -44,6 +45,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
     private final Consumer<ConfigWatch<T>> onClose;
     private final ReentrantLock binding = new ReentrantLock();
     private final Listeners<T> listeners;
+    private final FirstLoad firstLoad;
 
     private DocumentStore.State stored;
 
@@ -69,8 +71,9 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
         this.profiles = initial.profiles();
         this.binder = Objects.requireNonNull(binder, "binder");
         this.runtime = runtime;
-        this.listeners = new Listeners<>(runtime, this, MAX_BACKLOG, ConfigWatch::logListenerFailure);
+        this.listeners = new Listeners<>(runtime, this::current, MAX_BACKLOG, ConfigWatch::logListenerFailure);
         this.onClose = onClose;
+        this.firstLoad = store.newFirstLoad();
         this.stored = DocumentStore.State.of(profiles, List.of());
         this.status = new ConfigStatus(initial, initial, List.of(), FeedState.RESYNCING, 0, 0);
         this.value = bind(initial);
@@ -82,7 +85,19 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
 
     @Override
     public T get() {
+        if (!firstLoad.isLoaded() && !binding.isHeldByCurrentThread()) { // A binder may read the previous object.
+            firstLoad.await();
+        }
         return value;
+    }
+
+    private T current() {
+        return value;
+    }
+
+    @Override
+    public CompletableFuture<LiveConfig<T>> whenLoaded() {
+        return firstLoad.whenLoaded(this);
     }
 
     @Override
@@ -119,6 +134,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
             stored = DocumentStore.State.of(profiles, entries);
             missedChanges = true;
             reconcile(0);
+            firstLoad.loaded();
         });
     }
 
@@ -256,6 +272,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
         synchronized (this) {
             closed = true;
         }
+        firstLoad.close();
         CompletableFuture<Void> returned = listeners.removeAll();
         subscription.close();
         onClose.accept(this);

@@ -13,6 +13,8 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -48,6 +50,11 @@ final class DocumentStore implements AutoCloseable {
     DocumentStore(SyncService service, String application) {
         map = service.map(Topic.of(OWNER.topicName(application), StoredDocument.class)
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
+    }
+
+    FirstLoad newFirstLoad() {
+        RecipeMap<StoredDocument> topic = RecipeMap.of(map);
+        return topic.newFirstLoad("configuration", topic.givenName());
     }
 
     /** A snapshot, and for each written profile the position of its document in the topic's log. */

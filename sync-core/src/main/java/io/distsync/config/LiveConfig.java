@@ -1,6 +1,7 @@
 package io.distsync.config;
 
 import io.distsync.backend.Subscription;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -10,9 +11,19 @@ import java.util.function.Supplier;
  */
 public interface LiveConfig<T> extends Supplier<T>, AutoCloseable {
 
-    /** Returns the current object. This is a field read. */
+    /** Returns the current object. Only the first call waits for the stored documents, within the timeout of the service. */
     @Override
     T get();
+
+    /**
+     * Returns a future that completes when the stored documents are bound or rejected, so that no read waits. It has no timeout, and
+     * fails with {@link io.distsync.error.ServiceClosedException} if this object closes first.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<LiveConfig<T>> whenLoaded() {
+        return CompletableFuture.completedFuture(this);
+    }
 
     /** Returns the versions in use and, if this node rejects newer versions, the reasons. */
     ConfigStatus status();

@@ -5,6 +5,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
@@ -12,6 +13,7 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -36,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The store holds one entry for each node and key. Nodes therefore never write the same entry, and a repeated write
  * does not count twice. Adding and reading perform no I/O. The local share counts immediately; other nodes see it after
- * the write interval and the delay of the feed.
+ * the write interval and the delay of the feed. Only the first read waits for the shares of the other nodes, within the
+ * timeout of the service.
  */
 public final class LeasedCounter implements AutoCloseable {
 
@@ -58,6 +61,7 @@ public final class LeasedCounter implements AutoCloseable {
     private final EntryCommitter<Long> committer;
     private final String node = UUID.randomUUID().toString();
     private final RemoteShares remoteShares = new RemoteShares(node, this::onSnapshot);
+    private final FirstLoad firstLoad;
     private final Subscription subscription;
     private final ConcurrentHashMap<String, Share> shares = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> lastFlush = new CompletableFuture<>();
@@ -109,6 +113,7 @@ public final class LeasedCounter implements AutoCloseable {
         scheduler = runtime.scheduler();
         entries = new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
         committer = new EntryCommitter<>(entries);
+        firstLoad = RecipeMap.of(map).newFirstLoad("counter", name);
         subscription = map.follow(Scope.entries(), Version.ABSENT, remoteShares);
     }
 
@@ -141,13 +146,25 @@ public final class LeasedCounter implements AutoCloseable {
 
     /** Returns the sum of all known shares of the key, or 0 if there are none. Performs no I/O and no allocation. */
     public long total(String key) {
+        firstLoad.await();
         Share share = shares.get(key);
         return (share == null ? 0 : share.value) + remoteShares.total(key);
     }
 
     /** Returns the sum of {@link #total(String)} over all keys. */
     public long total() {
+        firstLoad.await();
         return localTotal + remoteShares.total();
+    }
+
+    /**
+     * Returns a future that completes when the shares of the other nodes have loaded, so that no read waits. It has no timeout, and
+     * fails with {@link io.distsync.error.ServiceClosedException} if the counter closes first.
+     *
+     * @since 0.3.0
+     */
+    public CompletableFuture<LeasedCounter> whenLoaded() {
+        return firstLoad.whenLoaded(this);
     }
 
     private synchronized void scheduleFlush(Duration delay) {
@@ -233,6 +250,7 @@ public final class LeasedCounter implements AutoCloseable {
 
     /** Rewrites each share that differs from the snapshot, because the store may have lost data. */
     private synchronized void onSnapshot(Map<String, Long> stored) {
+        firstLoad.loaded();
         for (Share share : shares.values()) {
             if (stored.getOrDefault(share.entry.key(), 0L) != share.storedValue) {
                 rewrite(share);
@@ -257,6 +275,7 @@ public final class LeasedCounter implements AutoCloseable {
     synchronized CompletableFuture<Void> startClose() {
         if (!closed) {
             closed = true;
+            firstLoad.close();
             shares.forEach((key, share) -> {
                 share.value = 0;
                 dirty.add(key);

@@ -3,13 +3,36 @@ package io.distsync.election;
 import io.distsync.FeedStatus;
 import io.distsync.backend.Subscription;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A read-only view of the leader of an election. Reads perform no I/O. Thread-safe. */
+/**
+ * A read-only view of the leader of an election. Reads perform no I/O. Only the first read of the leader waits for the view to
+ * load, within the timeout of the service. Thread-safe.
+ */
 public interface ElectionView extends AutoCloseable {
 
-    /** Returns the last known leader. The result is empty if there is no leader or the view has not loaded yet. */
+    /** Returns the last known leader. The result is empty if there is no leader. */
     Optional<Leader> leader();
+
+    /**
+     * Returns a future that completes when the view has loaded, so that no read waits. It has no timeout, and
+     * fails with {@link io.distsync.error.ServiceClosedException} if the view closes first.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<ElectionView> whenLoaded() {
+        return CompletableFuture.completedFuture(this);
+    }
+
+    /**
+     * Returns whether the view has loaded. Monitoring code checks this before it reads the leader, so that it never waits.
+     *
+     * @since 0.3.0
+     */
+    default boolean isLoaded() {
+        return true;
+    }
 
     /** Returns whether the view is current. */
     FeedStatus status();

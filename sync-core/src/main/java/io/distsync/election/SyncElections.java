@@ -112,7 +112,7 @@ public final class SyncElections implements AutoCloseable {
     }
 
     /**
-     * Opens a view of the leader. Returns immediately; the view is empty until it has loaded.
+     * Opens a view of the leader. Returns immediately; the first read waits for the view to load.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the elections or the service are closed

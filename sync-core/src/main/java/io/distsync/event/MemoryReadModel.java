@@ -1,12 +1,16 @@
 package io.distsync.event;
 
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.lease.FencingToken;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read model that every node keeps in its own memory. It needs no owner and serves reads without I/O. Each node
@@ -22,6 +26,11 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     private final BiFunction<S, RecordedEvent<E>, S> evolve;
     private final Map<Long, Contents> generations = new ConcurrentHashMap<>();
     private volatile Contents active;
+    private volatile @Nullable Replay replay;
+    private volatile @Nullable Thread writer;
+
+    /** The first replay by the projection of this read model. */
+    private record Replay(FirstLoad load, BooleanSupplier running) {}
 
     private final class Contents {
         final long generation;
@@ -49,9 +58,35 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         return new MemoryReadModel<>(initial, evolve);
     }
 
-    /** Returns the state of the active generation. */
+    /**
+     * Returns the state of the active generation. While the projection runs, the first call waits for the replay of the stored
+     * events, within the timeout of the service.
+     */
     public S state() {
+        Replay first = replay;
+        if (first != null && writer != Thread.currentThread()) {
+            first.load().awaitWhile(first.running());
+        }
         return active.state;
+    }
+
+    /**
+     * Returns a future that completes when the stored events are replayed, so that no read waits. It has no timeout, and
+     * fails with {@link io.distsync.error.ServiceClosedException} if the projection closes first.
+     *
+     * @throws IllegalStateException if no projection has this read model
+     * @since 0.3.0
+     */
+    public CompletableFuture<MemoryReadModel<E, S>> whenLoaded() {
+        Replay first = replay;
+        if (first == null) {
+            throw new IllegalStateException("the read model has no projection; pass it to EventStore.projection first");
+        }
+        return first.load().whenLoaded(this);
+    }
+
+    void attach(FirstLoad load, BooleanSupplier running) {
+        replay = new Replay(load, running);
     }
 
     @Override
@@ -60,7 +95,9 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    void takeOver(FencingToken token) {}
+    void takeOver(FencingToken token) {
+        writer = Thread.currentThread();
+    }
 
     @Override
     long activeGeneration() {

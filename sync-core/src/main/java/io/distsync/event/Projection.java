@@ -49,6 +49,14 @@ public final class Projection implements EventConsumer {
         this.renames = renames;
         resources.push(registration);
         resources.push(renames);
+        if (definition.model() instanceof MemoryReadModel<?, ?> memory) {
+            memory.attach(control.firstReplay(), this::isReplaying);
+        }
+    }
+
+    private boolean isReplaying() {
+        ProjectionStatus.State state = control.current().state();
+        return run != null && state != ProjectionStatus.State.STOPPED && state != ProjectionStatus.State.FAILED;
     }
 
     /** Returns the name that identifies the projection within its event store. */
@@ -95,6 +103,7 @@ public final class Projection implements EventConsumer {
     public ProjectionStatus status() {
         ProjectionRecord record = control.current();
         String owner = views.stream()
+                .filter(ElectionView::isLoaded)
                 .flatMap(view -> view.leader().stream())
                 .map(Leader::owner)
                 .findFirst()
@@ -197,7 +206,7 @@ public final class Projection implements EventConsumer {
      */
     @Override
     public void skip() {
-        ProjectionStatus.FailedEvent failed = control.current()
+        ProjectionStatus.FailedEvent failed = control.currentOrStored()
                 .failedEvent()
                 .orElseThrow(
                         () -> new IllegalStateException("projection " + definition + " has no failed event to skip"));

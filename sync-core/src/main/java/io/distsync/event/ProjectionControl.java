@@ -12,6 +12,8 @@ import io.distsync.error.SyncException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
 import io.distsync.event.ProjectionRun.Role;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -44,11 +46,13 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final ProjectionDefinition<?> definition;
     private final SyncMap<ProjectionRecord> records;
     private final Scheduler scheduler;
+    private final FirstLoad firstReplay;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<ProjectionRecord> created = new CompletableFuture<>();
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
     private volatile ProjectionRecord followed = ProjectionRecord.INITIAL;
+    private volatile boolean following;
     private volatile @Nullable Report localReport;
     private volatile @Nullable Role role;
     private volatile Runnable onRoleChanged = () -> {};
@@ -59,6 +63,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         this.definition = definition;
         this.records = records;
         this.scheduler = scheduler;
+        this.firstReplay = RecipeMap.of(records).newFirstLoad("projection", definition.name());
         this.role = definition.version() == 1 ? Role.OWNER : null;
     }
 
@@ -72,6 +77,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     public void onSnapshot(List<MapEntry<ProjectionRecord>> entries, Version head) {
         commandsChanged.set(true);
         onRecord(entries.isEmpty() ? ProjectionRecord.INITIAL : entries.get(0).value());
+        following = true;
     }
 
     @Override
@@ -105,6 +111,18 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     ProjectionRecord current() {
         Report local = localReport;
         return local == null ? followed : followed.with(local);
+    }
+
+    /** Returns the last known record, or reads the record if none has arrived yet. */
+    ProjectionRecord currentOrStored() {
+        return following || localReport != null
+                ? current()
+                : records.get(definition.key()).map(Versioned::value).orElse(ProjectionRecord.INITIAL);
+    }
+
+    /** Returns the wait for this node's projector to reach the end of the events. */
+    FirstLoad firstReplay() {
+        return firstReplay;
     }
 
     void command(UnaryOperator<Commands> change) {
@@ -253,6 +271,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     }
 
     void failWaiters(RuntimeException failure) {
+        firstReplay.close();
         waiters.forEach(waiter -> waiter.future().completeExceptionally(failure));
     }
 }

@@ -88,6 +88,9 @@ final class Projector<E> implements Runnable {
             if (!commands.stopped()) {
                 cleanup.step();
             }
+            if (!commands.stopped() && active.hasReachedEnd()) {
+                control.firstReplay().loaded();
+            }
             publish(reportOf(active, rebuild));
             if (!hasMore) {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);

@@ -9,8 +9,10 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.recipe.Listeners;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A live view of the instances of one service, shared by all users of the registry. Lookups read an immutable snapshot,
- * without I/O or locks.
+ * without I/O or locks. Only the first lookup waits for the view to load, within the timeout of the service.
  *
  * <p>While the store is unavailable, the view keeps the last known list and {@link #status()} reports since when it is
  * stale. After an outage or a loss of data, a missing instance stays listed for one more lease, because it may be about
@@ -45,6 +47,7 @@ public final class ServiceView {
     private final RecipeRuntime runtime;
     private final String service;
     private final SyncMap<StoredInstance> map;
+    private final FirstLoad firstLoad;
     private final Subscription subscription;
     private final Listeners<ServiceSnapshot> listeners;
     private final List<CompletableFuture<ServiceView>> awaiting = new ArrayList<>();
@@ -63,11 +66,12 @@ public final class ServiceView {
         this.runtime = runtime;
         this.service = service;
         this.map = map;
+        firstLoad = RecipeMap.of(map).newFirstLoad("service", service);
         initialSnapshot = ServiceSnapshot.of(service, List.of());
         snapshot = initialSnapshot;
         outdatedSince = runtime.time().instant();
         status = new FeedStatus.Resyncing(outdatedSince);
-        listeners = new Listeners<>(runtime, this::snapshot, 1, ListenerLog::failed);
+        listeners = new Listeners<>(runtime, () -> snapshot, 1, ListenerLog::failed);
         subscription = map.follow(Scope.entries(), Version.ABSENT, new Feed());
     }
 
@@ -78,27 +82,41 @@ public final class ServiceView {
 
     /** Returns the current snapshot, which stays the same object until the instances change. */
     public ServiceSnapshot snapshot() {
+        firstLoad.await();
         return snapshot;
     }
 
     /** Returns all instances; see {@link ServiceSnapshot#all()}. */
     public List<ServiceInstance> all() {
-        return snapshot.all();
+        return snapshot().all();
     }
 
     /** Returns the instances that accept calls; see {@link ServiceSnapshot#available()}. */
     public List<ServiceInstance> available() {
-        return snapshot.available();
+        return snapshot().available();
     }
 
     /** Returns the instance with the given id; see {@link ServiceSnapshot#find}. */
     public Optional<ServiceInstance> find(String id) {
-        return snapshot.find(id);
+        return snapshot().find(id);
     }
 
     /** Returns the instances that match the filter; see {@link ServiceSnapshot#matching}. */
     public List<ServiceInstance> matching(Predicate<? super ServiceInstance> filter) {
-        return snapshot.matching(filter);
+        return snapshot().matching(filter);
+    }
+
+    /**
+     * Returns whether the view has loaded. Monitoring code checks this before a lookup, so that it never waits.
+     *
+     * @since 0.3.0
+     */
+    public boolean isLoaded() {
+        return firstLoad.isLoaded();
+    }
+
+    FirstLoad firstLoad() {
+        return firstLoad;
     }
 
     /** Returns whether the view is current and, if not, since when. */
@@ -148,6 +166,7 @@ public final class ServiceView {
         ServiceClosedException failure =
                 SyncRegistry.closedException("service '" + service + "' no longer has a live view");
         pending.forEach(future -> runtime.callbacks().execute(() -> future.completeExceptionally(failure)));
+        firstLoad.close();
         subscription.close();
         map.close();
         return listeners.removeAll();
@@ -158,6 +177,7 @@ public final class ServiceView {
         @Override
         public void onSnapshot(List<MapEntry<StoredInstance>> entries, Version head) {
             applyEvent(head, () -> roster.snapshot(entries, head, runtime.time().nanos()));
+            firstLoad.loaded();
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.inventory.NamedTopics;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -176,8 +177,8 @@ public final class SyncRegistry implements AutoCloseable {
     // --- looking up -------------------------------------------------------------------------------------------------
 
     /**
-     * Returns the live view of a service. The first call for a name subscribes and returns immediately, so the view is
-     * empty until it has loaded ({@link ServiceView#whenCurrent()}). Later calls return the same view.
+     * Returns the live view of a service. The first call for a name subscribes and returns immediately. The view's first
+     * lookup waits for it to load, and {@link ServiceView#whenCurrent()} is the asynchronous form of that wait. Later calls return the same view.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the registry or the service is closed
@@ -189,6 +190,8 @@ public final class SyncRegistry implements AutoCloseable {
 
     /** Returns the current snapshot of each service by name; see {@link #instances(String)}. */
     public Map<String, ServiceSnapshot> instances(Collection<String> services) {
+        FirstLoad.awaitAll(
+                services.stream().map(each -> instances(each).firstLoad()).toList());
         Map<String, ServiceSnapshot> all = new LinkedHashMap<>();
         services.forEach(each -> all.put(each, instances(each).snapshot()));
         return all;

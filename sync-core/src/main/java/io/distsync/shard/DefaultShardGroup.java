@@ -117,6 +117,11 @@ final class DefaultShardGroup implements ShardGroup {
     }
 
     @Override
+    public CompletableFuture<ShardView> whenLoaded() {
+        return view.whenLoaded().thenApply(loaded -> this);
+    }
+
+    @Override
     public ShardStatus status() {
         return view.status(driver.role(), driver.shards().active().size());
     }

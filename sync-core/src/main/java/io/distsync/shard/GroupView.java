@@ -7,11 +7,14 @@ import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Keeps a {@link GroupState} current from the replica of the group's topic. It never writes. */
@@ -23,6 +26,7 @@ final class GroupView implements ShardView {
     private final String name;
     private final SyncMap<StoredGroupEntry> map;
     private final MapReplica<StoredGroupEntry> replica;
+    private final FirstLoad firstLoad;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private volatile GroupState state = new GroupState();
 
@@ -30,6 +34,7 @@ final class GroupView implements ShardView {
         this.onClosed = onClosed;
         this.name = name;
         this.map = map;
+        this.firstLoad = RecipeMap.of(map).newFirstLoad("shard group", name);
         this.replica = map.replica();
     }
 
@@ -40,6 +45,7 @@ final class GroupView implements ShardView {
             public void onSnapshot(List<MapEntry<StoredGroupEntry>> entries, Version head) {
                 mailbox.post(() -> {
                     state = GroupState.of(entries, head);
+                    firstLoad.loaded();
                     onChange.run();
                 });
             }
@@ -77,13 +83,21 @@ final class GroupView implements ShardView {
 
     @Override
     public Optional<ShardOwner> owner(String key) {
-        return state.owner(Objects.requireNonNull(key, "key"));
+        Objects.requireNonNull(key, "key");
+        firstLoad.await();
+        return state.owner(key);
     }
 
     @Override
     public List<ShardOwner> owners() {
+        firstLoad.await();
         GroupState known = state;
         return known.owners(known.assignment().count());
+    }
+
+    @Override
+    public CompletableFuture<ShardView> whenLoaded() {
+        return firstLoad.whenLoaded(this);
     }
 
     @Override
@@ -101,6 +115,7 @@ final class GroupView implements ShardView {
     /** Waits for a running delivery, so the mailbox must not call this method. */
     @Override
     public void close() {
+        firstLoad.close();
         map.close();
         onClosed.accept(this);
     }

@@ -3,7 +3,7 @@ package io.distsync.shard;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The membership of this process in a group. Thread-safe; only {@link #close()} waits for the store. */
+/** The membership of this process in a group. Thread-safe; only {@link #close()} and the first query of an owner wait for the store. */
 public interface ShardGroup extends ShardView {
 
     /** Returns the shard of the key, for the number of shards with which this member joined. */

@@ -1,6 +1,7 @@
 package io.distsync.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.counter.LeasedCounter;
@@ -19,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples in docs/recipes/semaphores-and-counters.md. */
 class CounterExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final List<String> exportedOrders = new ArrayList<>();
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     @Test
@@ -34,11 +36,16 @@ class CounterExamplesTest {
         long number = orders.increment();
 
         assertThat(number).isEqualTo(1);
+        assertThat(cluster.node(SyncCounters::using).counter("orders").increment())
+                .isEqualTo(2);
         counters.close();
     }
 
     @Test
-    void leasedCounterShowsLocalAdditionsImmediately() {
+    void leasedCounterAddsTheSharesOfAllNodes() {
+        cluster.node(SyncCounters::using).leased("jobs").add("printer-1", 2);
+        LeasedCounter witness = cluster.node(SyncCounters::using).leased("jobs");
+        await().until(() -> witness.total() == 2);
         SyncCounters counters = SyncCounters.using(service);
 
         LeasedCounter jobs = counters.leased("jobs");
@@ -46,8 +53,8 @@ class CounterExamplesTest {
         long clusterTotal = jobs.total("printer-1");
         jobs.add("printer-1", -1);
 
-        assertThat(clusterTotal).isEqualTo(1);
-        assertThat(jobs.total("printer-1")).isZero();
+        assertThat(clusterTotal).isEqualTo(3);
+        assertThat(jobs.total("printer-1")).isEqualTo(2);
         counters.close();
     }
 
@@ -68,7 +75,8 @@ class CounterExamplesTest {
 
         assertThat(exported).isEqualTo("42");
         assertThat(exportedOrders).containsExactly("42", "43");
-        assertThat(exports.availablePermits()).isEqualTo(8);
+        assertThat(cluster.node(SyncSemaphores::using).semaphore("exports", 4).availablePermits())
+                .isEqualTo(8);
         semaphores.close();
     }
 

@@ -23,7 +23,8 @@ class JobExamplesTest {
     void hourlyJobMakesUpEveryMissedHour() {
         AtomicReference<Instant> now = new AtomicReference<>(START);
         List<Instant> billed = new CopyOnWriteArrayList<>();
-        try (SyncService sync = SyncService.local();
+        try (ExampleCluster cluster = new ExampleCluster();
+                SyncService sync = cluster.node();
                 SyncJobs jobs = SyncJobs.builder(sync).clock(now::get).build()) {
             jobs.schedule(
                     "billing",
@@ -39,7 +40,9 @@ class JobExamplesTest {
             assertThat(billed)
                     .containsExactly(
                             first, first.plusSeconds(3_600), first.plusSeconds(7_200), first.plusSeconds(10_800));
-            assertThat(jobs.history("billing")).extracting(JobRecord::outcome).containsOnly(JobOutcome.SUCCEEDED);
+            assertThat(cluster.node(node -> SyncJobs.builder(node).build()).history("billing"))
+                    .extracting(JobRecord::outcome)
+                    .containsOnly(JobOutcome.SUCCEEDED);
         }
     }
 }

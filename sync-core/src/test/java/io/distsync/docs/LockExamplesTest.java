@@ -23,24 +23,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** The examples of docs/recipes/locks.md. */
 class LockExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final List<String> done = new ArrayList<>();
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     private String ship(String order) {
+        assertThat(isFreeElsewhere("order:" + order)).isFalse();
         done.add(order);
         return order;
     }
 
     private String read(String name) {
+        assertThat(isFreeElsewhere(name)).isFalse();
         return name;
     }
 
     private void write(String name) {
+        assertThat(isFreeElsewhere(name)).isFalse();
         done.add(name);
     }
 
@@ -50,6 +54,7 @@ class LockExamplesTest {
         String shipped = locks.withLock("order:42", Duration.ofSeconds(5), grant -> ship("42"));
 
         assertThat(done).containsExactly(shipped);
+        assertThat(isFreeElsewhere("order:42")).isTrue();
         locks.close();
     }
 
@@ -60,6 +65,7 @@ class LockExamplesTest {
         locks.runWithLock("nightly report", Duration.ofSeconds(5), grant -> Files.writeString(report, "done"));
 
         assertThat(report).hasContent("done");
+        assertThat(isFreeElsewhere("nightly report")).isTrue();
         locks.close();
     }
 
@@ -83,6 +89,7 @@ class LockExamplesTest {
         try (SyncLocks locks = SyncLocks.using(service);
                 LockGrant grant = locks.tryLock("x", Duration.ZERO, options).orElseThrow()) {
             assertThat(grant.remaining()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(10));
+            assertThat(isFreeElsewhere("x")).isFalse();
         }
     }
 
@@ -107,6 +114,11 @@ class LockExamplesTest {
                 // a later holder has already written with a greater token
             }
             assertThat(written.isCommitted()).isTrue();
+            assertThat(cluster.stored(map)).containsEntry("state", "shipped");
         }
+    }
+
+    private boolean isFreeElsewhere(String name) {
+        return cluster.node(SyncLocks::using).tryLock(name, Duration.ZERO).isPresent();
     }
 }

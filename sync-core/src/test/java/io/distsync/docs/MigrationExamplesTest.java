@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples in docs/operations/migration.md. */
 class MigrationExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
 
     @SyncTopic("app_state")
     record AppState(long counter) {
@@ -33,7 +34,7 @@ class MigrationExamplesTest {
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     private static AppState readLegacyState() {
@@ -42,7 +43,7 @@ class MigrationExamplesTest {
 
     @Test
     void importWritesOnlyIfNoStateIsStored() {
-        service.optimisticUpdate(AppState.class, state -> state.plus(1));
+        cluster.node().optimisticUpdate(AppState.class, state -> state.plus(1));
 
         CasResult<AppState> imported = service.compareAndSet(AppState.class, Version.ABSENT, readLegacyState());
         AppState present = imported.current().value();
@@ -54,6 +55,7 @@ class MigrationExamplesTest {
                         .current()
                         .value())
                 .isEqualTo(new AppState(7));
+        assertThat(cluster.stored(AppState.class)).contains(new AppState(7));
     }
 
     @Test
@@ -67,6 +69,9 @@ class MigrationExamplesTest {
 
             assertThat(counted.value().counter()).isEqualTo(1);
             assertThat(free).isPresent();
+            assertThat(cluster.stored(AppState.class)).contains(counted.value());
+            assertThat(cluster.node(SyncLocks::using).tryLock("report:42", Duration.ZERO))
+                    .isEmpty();
             free.orElseThrow().close();
         }
     }

@@ -2,7 +2,6 @@ package io.distsync.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.LocalFixture;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
 import io.distsync.ServiceFixture;
@@ -10,6 +9,8 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.backend.SyncBackend;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The example of "Adding a recipe" in docs/extending.md. */
@@ -60,6 +61,22 @@ class RecipeExampleTest extends RecipeConformance {
 
     @Override
     protected ServiceFixture createFixture() {
-        return new LocalFixture();
+        ExampleCluster cluster = new ExampleCluster();
+        return new ServiceFixture() {
+            @Override
+            public SyncBackend connect() {
+                return cluster.connect();
+            }
+
+            @Override
+            public Map<Capability, String> missing() {
+                return Map.of();
+            }
+
+            @Override
+            public void close() {
+                cluster.close();
+            }
+        };
     }
 }

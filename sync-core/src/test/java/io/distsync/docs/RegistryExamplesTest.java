@@ -29,7 +29,8 @@ class RegistryExamplesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final RecordingLog log = new RecordingLog();
 
     /** A logger substitute that records its lines. */
@@ -48,7 +49,7 @@ class RegistryExamplesTest {
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     @Test
@@ -60,8 +61,8 @@ class RegistryExamplesTest {
                 .withZone("eu-1")
                 .withMetadata(Map.of("version", "2.1")));
 
-        ServiceView orders = registry.instances("orders");
-        await().atMost(TIMEOUT).until(() -> orders.all().equals(List.of(registration.instance())));
+        ServiceView orders = cluster.node(SyncRegistry::using).instances("orders");
+        assertThat(orders.all()).containsExactly(registration.instance());
         registration.update(instance -> instance.withWeight(1));
         registration.drain();
         await().atMost(TIMEOUT).until(() -> orders.available().isEmpty());
@@ -77,9 +78,7 @@ class RegistryExamplesTest {
                     .withId("orders-1")
                     .withPool("blue")
                     .withMetadata(Map.of("version", "2.1"));
-            registry.register(instance);
-            await().atMost(TIMEOUT)
-                    .until(() -> !registry.instances("orders").all().isEmpty());
+            cluster.node(SyncRegistry::using).register(instance);
 
             ServiceView orders = registry.instances("orders");
             List<ServiceInstance> all = orders.all();
@@ -118,6 +117,8 @@ class RegistryExamplesTest {
         try (SyncRegistry registry = SyncRegistry.using(service)) {
             Registration registration = registry.register(ServiceInstance.of("orders", "127.0.0.1", 1), options);
             assertThat(registration.instance().status()).isEqualTo(InstanceStatus.DOWN);
+            assertThat(cluster.node(SyncRegistry::using).instances("orders").all())
+                    .containsExactly(registration.instance());
         }
     }
 
@@ -133,7 +134,7 @@ class RegistryExamplesTest {
                             registration.instance().id());
                 }
             });
-            registry.register(instance);
+            cluster.node(SyncRegistry::using).register(instance);
             assertThat(registration.drain()).isEqualTo(RegistrationStatus.REPLACED);
             await().atMost(TIMEOUT).until(() -> log.lines.size() == 1);
         }

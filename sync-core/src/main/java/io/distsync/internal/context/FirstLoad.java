@@ -8,6 +8,7 @@ import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,8 @@ public final class FirstLoad {
     /** The reasons for a read of a view that has not loaded. */
     private enum Reason {
         EVENT_LOOP("an event loop must not wait. Open the view asynchronously, and read it when the future completes"),
+        NOT_RUNNING(
+                "it is not started, is stopped or has failed. Check its status, or read it when whenLoaded() completes"),
         INTERRUPTED("the thread was interrupted"),
         UNREACHABLE(
                 "the store is unreachable. The view loads when the store returns; check its status before you rely on it"),
@@ -67,7 +71,7 @@ public final class FirstLoad {
     private final String name;
 
     private volatile boolean waitIsOver;
-    private boolean loaded;
+    private volatile boolean loaded;
     private boolean closed;
     private boolean reported;
 
@@ -83,7 +87,9 @@ public final class FirstLoad {
 
     /** Reports that the view shows contents from the store. Further calls have no effect. */
     public synchronized void loaded() {
-        loaded |= !closed;
+        if (!closed) {
+            loaded = true;
+        }
         end();
     }
 
@@ -102,7 +108,7 @@ public final class FirstLoad {
     }
 
     /** Returns whether the view has loaded. */
-    public synchronized boolean isLoaded() {
+    public boolean isLoaded() {
         return loaded;
     }
 
@@ -141,12 +147,30 @@ public final class FirstLoad {
     /** Waits until the view has loaded, or logs why it cannot. Keeps the interrupt flag. Later calls cost one volatile read. */
     public void await() {
         if (!waitIsOver) {
-            awaitOrReport();
+            awaitOrReport(() -> true, new Deadline());
         }
     }
 
-    private void awaitOrReport() {
-        Reason reason = EventLoops.includes(Thread.currentThread()) ? Reason.EVENT_LOOP : block();
+    /** Waits as {@link #await()} does, but only while the work that loads the view is running. */
+    public void awaitWhile(BooleanSupplier running) {
+        if (!waitIsOver) {
+            awaitOrReport(running, new Deadline());
+        }
+    }
+
+    /** Waits for several views of one service within one timeout. */
+    public static void awaitAll(List<FirstLoad> loads) {
+        Deadline shared = null;
+        for (FirstLoad load : loads) {
+            if (!load.waitIsOver) {
+                shared = shared == null ? load.new Deadline() : shared;
+                load.awaitOrReport(() -> true, shared);
+            }
+        }
+    }
+
+    private void awaitOrReport(BooleanSupplier running, Deadline deadline) {
+        Reason reason = EventLoops.includes(Thread.currentThread()) ? Reason.EVENT_LOOP : block(running, deadline);
         if (reason != null && giveUp(reason) && isNew(new Report(reason, kind, name))) {
             LogEvent.VIEW_NOT_LOADED
                     .on(log)
@@ -158,17 +182,16 @@ public final class FirstLoad {
     }
 
     /** Returns why this thread stopped waiting, or {@code null} if the wait is over. */
-    private @Nullable Reason block() {
+    private @Nullable Reason block(BooleanSupplier running, Deadline deadline) {
         CompletableFuture<Void> end = whenEnded();
-        long deadlineNanos = context.deadlineNanos();
-        TimeSource system = TimeSource.system(); // The service's clock may stand still in a test.
-        long systemDeadlineNanos = system.nanos() + context.settings().timeout().toNanos();
         while (!waitIsOver) {
+            if (!running.getAsBoolean()) {
+                return Reason.NOT_RUNNING;
+            }
             if (isDown(context.backend().info())) {
                 return Reason.UNREACHABLE;
             }
-            long remainingNanos =
-                    Math.min(deadlineNanos - context.time().nanos(), systemDeadlineNanos - system.nanos());
+            long remainingNanos = deadline.remainingNanos();
             if (remainingNanos <= 0) {
                 return Reason.TIMEOUT;
             }
@@ -210,5 +233,18 @@ public final class FirstLoad {
 
     private String describe() {
         return kind + " '" + Text.printable(name) + "'";
+    }
+
+    /** One timeout from now. The system clock also counts, because the service's clock may stand still in a test. */
+    private final class Deadline {
+
+        private final TimeSource system = TimeSource.system();
+        private final long systemNanos =
+                system.nanos() + context.settings().timeout().toNanos();
+        private final long serviceNanos = context.deadlineNanos();
+
+        long remainingNanos() {
+            return Math.min(serviceNanos - context.time().nanos(), systemNanos - system.nanos());
+        }
     }
 }

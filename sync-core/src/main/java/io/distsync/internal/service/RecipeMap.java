@@ -10,6 +10,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -50,6 +51,11 @@ public interface RecipeMap<V> extends SyncMap<V> {
 
     /** Returns the clock, the threads and the settings of the map's service. */
     ServiceContext context();
+
+    /** Creates the wait for the first load of a recipe's view of this map. The kind and the name are for messages. */
+    default FirstLoad newFirstLoad(String kind, String name) {
+        return new FirstLoad(context(), kind, name);
+    }
 
     /** Returns the yielding for callers that wait for the map's store. */
     default AdaptiveYield yielding() {

@@ -18,6 +18,7 @@ import io.distsync.time.VirtualTime;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -117,6 +118,23 @@ class FirstLoadTest {
         assertWarnedOnce("unreachable");
     }
 
+    @Test
+    void severalViewsShareOneTimeout() {
+        var read = waiting("main", () -> FirstLoad.awaitAll(List.of(load, open(service))));
+
+        time.advance(TIMEOUT);
+
+        assertThat(read).succeedsWithin(SOON);
+    }
+
+    @Test
+    void aViewThatIsNotLoadingIsReportedAndKeepsItsWait() {
+        load.awaitWhile(() -> false);
+
+        assertWarnedOnce("not started");
+        assertThat(waitingRead("main")).isNotDone();
+    }
+
     static Stream<Executor> eventLoops() {
         final class ReactorThread extends Thread implements NonBlocking {
             ReactorThread(Runnable task) {
@@ -169,7 +187,11 @@ class FirstLoadTest {
     }
 
     private CompletableFuture<Void> waitingRead(String threadName) {
-        return CompletableFuture.runAsync(load::await, task -> {
+        return waiting(threadName, load::await);
+    }
+
+    private static CompletableFuture<Void> waiting(String threadName, Runnable read) {
+        return CompletableFuture.runAsync(read, task -> {
             Thread thread = new Thread(task, threadName);
             thread.start();
             await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);

@@ -1,17 +1,13 @@
 package io.distsync.boot.autoconfigure.cloud;
 
-import io.distsync.FeedStatus;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.SyncRegistry;
-import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +21,15 @@ final class CloudInstances {
             List<ServiceInstance> from, List<org.springframework.cloud.client.ServiceInstance> instances) {}
 
     private final SyncRegistry registry;
-    private final Duration loadTimeout;
     private final Map<String, CachedList> cache = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> initialLoads = new ConcurrentHashMap<>();
 
-    /** @param loadTimeout how long callers wait for the initial load of a service */
-    CloudInstances(SyncRegistry registry, Duration loadTimeout) {
+    CloudInstances(SyncRegistry registry) {
         this.registry = registry;
-        this.loadTimeout = loadTimeout;
     }
 
     /**
-     * Returns the instances in the local view without waiting. Returns an empty list if the registry rejects the
+     * Returns the instances in the local view, whose first read may wait. Returns an empty list if the registry rejects the
      * service name, so that another discovery client can resolve it.
      */
     List<org.springframework.cloud.client.ServiceInstance> current(String service) {
@@ -54,29 +47,19 @@ final class CloudInstances {
     }
 
     /**
-     * Returns a future that completes when the initial load finishes or times out. Callers share one future per
-     * service, so the timeout elapses only once. Otherwise, an outage would delay every lookup, even for services of
-     * other discovery clients.
+     * Makes the view's first read on the executor, for callers that must not block. They share one future per service.
      *
      * @return the future, or {@code null} if no wait is needed
      */
     @Nullable
-    CompletableFuture<Void> loading(String service) {
+    CompletableFuture<Void> loading(String service, Executor blocking) {
         ServiceView view = view(service);
-        if (view == null || isLoaded(view)) {
+        if (view == null || view.isLoaded()) {
             return null;
         }
-        CompletableFuture<Void> wait = initialLoads.computeIfAbsent(
-                service,
-                first -> view.whenCurrent()
-                        .orTimeout(loadTimeout.toNanos(), TimeUnit.NANOSECONDS)
-                        .handle((current, failure) -> null));
+        CompletableFuture<Void> wait =
+                initialLoads.computeIfAbsent(service, first -> CompletableFuture.runAsync(view::snapshot, blocking));
         return wait.isDone() ? null : wait;
-    }
-
-    /** Returns whether the view has been loaded at least once. It may be stale. */
-    private static boolean isLoaded(ServiceView view) {
-        return !view.snapshot().version().equals(Version.ABSENT) || view.status() instanceof FeedStatus.Current;
     }
 
     private @Nullable ServiceView view(String service) {
@@ -87,28 +70,13 @@ final class CloudInstances {
         }
     }
 
-    /** Waits for the initial load and returns the instances. */
-    List<org.springframework.cloud.client.ServiceInstance> await(String service) {
-        CompletableFuture<Void> loading = loading(service);
-        if (loading != null) {
-            try {
-                Void unused = loading.get();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("unexpected failure while waiting for service instances", e);
-            }
-        }
-        return current(service);
-    }
-
     /**
      * Returns the services that this application has registered, and the non-empty services that it has looked up. The
      * store has no index of all services.
      */
     List<String> services() {
         Stream<String> lookedUp = registry.views().values().stream()
-                .filter(view -> !view.all().isEmpty())
+                .filter(view -> view.isLoaded() && !view.all().isEmpty())
                 .map(ServiceView::service);
         Stream<String> registered = registry.registrations().stream()
                 .map(registration -> registration.instance().service());

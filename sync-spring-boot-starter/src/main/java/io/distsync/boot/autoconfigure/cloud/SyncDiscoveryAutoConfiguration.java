@@ -39,8 +39,8 @@ import org.springframework.context.annotation.Import;
 public final class SyncDiscoveryAutoConfiguration {
 
     @Bean
-    CloudInstances syncCloudInstances(SyncRegistry registry, SyncProperties properties) {
-        return new CloudInstances(registry, properties.timeout());
+    CloudInstances syncCloudInstances(SyncRegistry registry) {
+        return new CloudInstances(registry);
     }
 
     @Bean

@@ -20,7 +20,7 @@ final class SyncDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return instances.await(serviceId);
+        return instances.current(serviceId);
     }
 
     @Override

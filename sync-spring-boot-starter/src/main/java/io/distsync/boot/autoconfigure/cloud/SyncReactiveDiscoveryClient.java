@@ -6,6 +6,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** A reactive discovery client backed by the registry. */
 final class SyncReactiveDiscoveryClient implements ReactiveDiscoveryClient {
@@ -19,7 +20,8 @@ final class SyncReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     /** Emits the instance list after the initial load finishes or times out. */
     static Mono<List<ServiceInstance>> list(CloudInstances instances, String serviceId) {
         return Mono.defer(() -> {
-            CompletableFuture<Void> loading = instances.loading(serviceId);
+            CompletableFuture<Void> loading = instances.loading(
+                    serviceId, task -> Schedulers.boundedElastic().schedule(task));
             // The future is shared; never cancel it.
             Mono<Void> loaded = loading == null ? Mono.empty() : Mono.fromFuture(loading, true);
             return loaded.then(Mono.fromSupplier(() -> instances.current(serviceId)));

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -40,6 +41,9 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private final ConfigSnapshot initial;
     private final ConcurrentMap<String, FollowedBean> followed = new ConcurrentHashMap<>();
     private final LiveConfig<Bindings> live;
+
+    /** The import has already waited for the store, so no read waits again in {@link LiveConfig#get()}. */
+    private volatile @Nullable Bindings current;
 
     /** The first result. It cannot be bound again later, because a refresh may change the local sources. */
     private final AtomicReference<PropertiesBinder.Result> first = new AtomicReference<>();
@@ -82,7 +86,13 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
                             snapshot,
                             ignored.get(0));
         }
-        return new Bindings(result, objects, ignored);
+        Bindings next = new Bindings(result, objects, ignored);
+        current = next;
+        return next;
+    }
+
+    private Bindings current() {
+        return Objects.requireNonNull(current);
     }
 
     /** Returns the snapshot that the first beans have seen. */
@@ -95,7 +105,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     }
 
     List<String> ignoredKeys() {
-        return live.get().ignoredKeys();
+        return current().ignoredKeys();
     }
 
     Subscription onChange(Consumer<ConfigSnapshot> listener) {
@@ -136,7 +146,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         try {
             PropertiesType definition = typeOf(bean);
             View<T> view = new View<>(type, definition.beanName(), follow(definition, bean.getBeanInstance()));
-            view.select(live.get());
+            view.select(current());
             return view;
         } catch (InvalidConfigException | SharedStateException e) {
             FollowedBean.warn(type, e.getMessage());
@@ -150,7 +160,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
             return known;
         }
         ConfigSnapshot seen = binder.originalSnapshot(type).orElse(initial);
-        PropertiesBinder.Result origin = Stream.of(first.get(), live.get().result())
+        PropertiesBinder.Result origin = Stream.of(first.get(), current().result())
                 .filter(result -> result != null && result.snapshot().equals(seen))
                 .findFirst()
                 .orElseGet(() -> binder.tryBind(seen));
@@ -210,7 +220,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
 
         @Override
         public T get() {
-            return select(live.get());
+            return select(current());
         }
 
         @Override

@@ -82,10 +82,11 @@ public final class RecipeDescriptors {
     public record ServiceViewDescriptor(String name, String status, List<InstanceDescriptor> instances) {
 
         static ServiceViewDescriptor of(ServiceView view, Map<String, Instant> ejected, boolean showValues) {
+            List<ServiceInstance> known = view.isLoaded() ? view.all() : List.of();
             return new ServiceViewDescriptor(
                     view.service(),
                     view.status().state().name(),
-                    view.all().stream()
+                    known.stream()
                             .map(each -> InstanceDescriptor.of(each, ejected.get(each.id()), showValues))
                             .toList());
         }

@@ -48,11 +48,11 @@ final class ServiceMeters {
         }
     }
 
-    /** Returns NaN if this node has no view of the service, for example because it only registers an instance. */
+    /** Returns NaN if this node has no loaded view of the service, for example because it only registers an instance. */
     private double countInstances(String service, InstanceStatus status) {
         return registries.stream()
                 .map(registry -> registry.views().get(service))
-                .filter(view -> view != null)
+                .filter(view -> view != null && view.isLoaded())
                 .mapToDouble(view -> count(view, status))
                 .findFirst()
                 .orElse(Double.NaN);

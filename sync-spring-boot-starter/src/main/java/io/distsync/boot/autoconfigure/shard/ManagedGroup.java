@@ -8,6 +8,7 @@ import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardOptions;
 import io.distsync.shard.ShardOwner;
 import io.distsync.shard.ShardStatus;
+import io.distsync.shard.ShardView;
 import io.distsync.shard.StopReason;
 import io.distsync.shard.SyncShards;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
@@ -126,12 +128,28 @@ final class ManagedGroup implements ShardGroup {
 
     @Override
     public Optional<ShardOwner> owner(String key) {
-        return delegate.owner(key);
+        return read(member -> member.owner(key));
     }
 
     @Override
     public List<ShardOwner> owners() {
-        return delegate.owners();
+        return read(ShardGroup::owners);
+    }
+
+    /** Reads again if a start or a stop has replaced the member, which may have closed before it had loaded. */
+    private <T> T read(Function<ShardGroup, T> query) {
+        ShardGroup member = delegate;
+        T result = query.apply(member);
+        return member == delegate ? result : read(query);
+    }
+
+    @Override
+    public CompletableFuture<ShardView> whenLoaded() {
+        ShardGroup member = delegate;
+        return member.whenLoaded()
+                .<ShardView>thenApply(loaded -> this)
+                .exceptionallyCompose(
+                        closed -> member == delegate ? CompletableFuture.failedFuture(closed) : whenLoaded());
     }
 
     @Override

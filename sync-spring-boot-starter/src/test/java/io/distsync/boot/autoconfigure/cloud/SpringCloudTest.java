@@ -19,6 +19,7 @@ import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -268,13 +269,16 @@ class SpringCloudTest {
         SyncBackend unreachable = mock(SyncBackend.class, delegatesTo(store));
         Subscription nothing = () -> {};
         doReturn(nothing).when(unreachable).follow(any(), any(), any(), any());
-        try (SyncService service = SyncService.using(unreachable);
+        try (SyncService service = SyncService.builder(unreachable)
+                        .timeout(Duration.ofMillis(50))
+                        .build();
                 SyncRegistry unread = SyncRegistry.using(service)) {
-            CloudInstances instances = new CloudInstances(unread, Duration.ofMillis(200));
+            CloudInstances instances = new CloudInstances(unread);
+            List<Runnable> reads = new ArrayList<>();
             SyncDiscoveryClient client = new SyncDiscoveryClient(instances);
 
-            CompletableFuture<Void> wait = Objects.requireNonNull(instances.loading("orders"));
-            assertThat(instances.loading("orders")).isSameAs(wait);
+            CompletableFuture<Void> wait = Objects.requireNonNull(instances.loading("orders", reads::add));
+            assertThat(instances.loading("orders", reads::add)).isSameAs(wait);
             new SyncReactiveDiscoveryClient(instances)
                     .getInstances("orders")
                     .subscribe()
@@ -282,8 +286,10 @@ class SpringCloudTest {
             assertThat(wait).isNotCancelled();
 
             assertThat(client.getInstances("orders")).isEmpty();
+            assertThat(reads).hasSize(1);
+            reads.get(0).run();
             assertThat(wait).isCompleted();
-            assertThat(instances.loading("orders")).isNull();
+            assertThat(instances.loading("orders", reads::add)).isNull();
             assertThat(client.getServices()).isEmpty();
         }
     }
