@@ -1,9 +1,9 @@
 package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
-import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.cache.CacheOptions;
@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -24,29 +26,40 @@ import org.springframework.transaction.annotation.Transactional;
 /** Runs the examples of docs/recipes/caches.md. */
 class CacheExamplesTest {
 
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
+
     private final ProductRepository repository = new ProductRepository();
 
     @Test
     void annotationsCacheAndEvict() {
-        new ApplicationContextRunner()
+        ApplicationContextRunner node = nodes.contexts()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
                 .withPropertyValues("sync.cache.enabled=true", "sync.cache.caches.products.copy-values=true")
-                .withBean(Catalog.class, repository)
-                .run(context -> {
-                    Catalog catalog = context.getBean(Catalog.class);
-                    Product first = catalog.find(1).orElseThrow();
-                    assertThat(catalog.find(1).orElseThrow()).isEqualTo(first).isNotSameAs(first);
-                    assertThat(repository.queries).isEqualTo(1);
+                .withBean(Catalog.class, repository);
+        node.run(context -> {
+            Catalog catalog = context.getBean(Catalog.class);
+            Product first = catalog.find(1).orElseThrow();
+            assertThat(catalog.find(1).orElseThrow()).isEqualTo(first).isNotSameAs(first);
+            assertThat(repository.queries).isEqualTo(1);
 
-                    catalog.save(new Product(1, "green tea"));
-                    assertThat(catalog.find(1)).contains(new Product(1, "green tea"));
-                });
+            node.run(other -> other.getBean(Catalog.class).save(new Product(1, "green tea")));
+            await().untilAsserted(() -> assertThat(catalog.find(1)).contains(new Product(1, "green tea")));
+        });
     }
 
     @Test
     void cacheWorksWithoutSpring() {
-        try (LocalSyncBackend backend = LocalSyncBackend.create();
-                SyncService service = SyncService.builder(backend).build()) {
+        try (SyncService service = nodes.node();
+                SyncCaches others = SyncCaches.using(nodes.node())) {
+            SyncCache<Long, Product> elsewhere = others.cache("products", Product.class, CacheOptions.defaults());
+            Supplier<Product> read =
+                    () -> elsewhere.get(1L, id -> repository.findById(id).orElseThrow());
+            await().untilAsserted(() -> {
+                Product loaded = read.get();
+                assertThat(read.get()).isSameAs(loaded);
+            });
+
             try (SyncCaches caches = SyncCaches.using(service)) {
                 CacheOptions options = CacheOptions.defaults().withTimeToLive(Duration.ofMinutes(30));
                 SyncCache<Long, Product> products = caches.cache("products", Product.class, options);
@@ -55,8 +68,9 @@ class CacheExamplesTest {
                 repository.save(new Product(tea.id(), "green tea"));
                 products.evict(1L);
             }
+
+            await().until(() -> read.get().name().equals("green tea"));
         }
-        assertThat(repository.queries).isEqualTo(1);
     }
 
     record Product(long id, String name) {}
@@ -87,7 +101,7 @@ class CacheExamplesTest {
 
         Optional<Product> findById(long id) {
             queries++;
-            return Optional.ofNullable(rows.get(id));
+            return Optional.ofNullable(rows.get(id)).map(row -> new Product(row.id(), row.name()));
         }
 
         void save(Product product) {

@@ -13,6 +13,7 @@ import io.distsync.config.ConfigResult;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import jakarta.validation.constraints.Min;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -31,6 +33,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.stereotype.Component;
 import org.springframework.validation.annotation.Validated;
@@ -38,6 +41,9 @@ import org.springframework.validation.annotation.Validated;
 /** Runs the examples of docs/recipes/configuration.md. */
 @FullBuildTest
 class ConfigurationExamplesTest {
+
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
 
     @Validated
     @ConfigurationProperties("pool")
@@ -52,19 +58,22 @@ class ConfigurationExamplesTest {
         }
     }
 
-    @ImportAutoConfiguration({SyncAutoConfiguration.class, SyncConfigAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        DataRedisAutoConfiguration.class,
+        SyncAutoConfiguration.class,
+        SyncConfigAutoConfiguration.class
+    })
     static class Application {}
 
     @Test
     void writeImportAndRollBack(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("pool.yaml"), "pool.max-connections: 5");
-        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class, Admission.class)
-                .web(WebApplicationType.NONE)
-                .bannerMode(Banner.Mode.OFF)
-                .run("--spring.config.import=optional:sync:")) {
+        try (RedisServer redis = RedisServer.start(RedisServer.Durability.EVERY_SECOND);
+                ConfigurableApplicationContext context = start(redis);
+                ConfigurableApplicationContext other = start(redis)) {
             SyncConfig config = context.getBean(SyncConfig.class);
             List<Integer> limits = new CopyOnWriteArrayList<>();
-            context.getBean(Admission.class).pool().onChange(pool -> limits.add(pool.maxConnections()));
+            other.getBean(Admission.class).pool().onChange(pool -> limits.add(pool.maxConnections()));
 
             ConfigResult result = config.write(ConfigChange.of(config.read("default"))
                     .set("pool.max-connections", "50")
@@ -78,22 +87,37 @@ class ConfigurationExamplesTest {
 
             assertThat(result.isApplied()).isTrue();
             await().atMost(Duration.ofSeconds(30)).until(() -> limits.equals(List.of(10, 50, 5, 50)));
-            assertThat(context.getBean(Admission.class).admits(49)).isTrue();
+            assertThat(other.getBean(Admission.class).admits(49)).isTrue();
         }
     }
 
     @Test
     void withoutSpring() {
-        try (SyncService service = SyncService.local()) {
+        try (SyncService service = nodes.node();
+                SyncConfig other = SyncConfig.builder(nodes.node(), "orders").build()) {
+            other.write(ConfigChange.of("prod", 0).set("limit", "15"));
+
             SyncConfig config = SyncConfig.builder(service, "orders").build();
             LiveConfig<Integer> limit = config.watch(
                     ConfigSnapshot.empty(List.of("prod")),
                     snapshot -> Integer.valueOf(snapshot.values().getOrDefault("limit", "10")));
 
             try (config) {
-                config.write(ConfigChange.of("prod", 0).set("limit", "20"));
+                assertThat(limit.get()).isEqualTo(15);
+                other.write(ConfigChange.of("prod", 1).set("limit", "20"));
                 await().atMost(Duration.ofSeconds(30)).until(() -> limit.get() == 20);
             }
         }
+    }
+
+    private static ConfigurableApplicationContext start(RedisServer redis) {
+        return new SpringApplicationBuilder(Application.class, Admission.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .run(
+                        "--spring.config.import=optional:sync:",
+                        "--spring.application.name=orders",
+                        "--sync.mode=redis",
+                        "--spring.data.redis.port=" + redis.port());
     }
 }

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.Bean;
@@ -49,6 +50,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 /** Runs the examples of events.md, projections.md and event-handlers.md in docs/recipes. */
 @Timeout(60)
 class EventExamplesTest {
+
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
 
     sealed interface AccountEvent {
         long change();
@@ -141,15 +145,16 @@ class EventExamplesTest {
         }
     }
 
-    private final SyncService sync = SyncService.local();
+    private final SyncService sync = nodes.node();
     private final SyncElections elections = SyncElections.using(sync);
     private final EventStore<AccountEvent> events = new Beans().accountEvents(sync);
+    private final EventStore<AccountEvent> elsewhere = new Beans().accountEvents(nodes.node());
 
     @AfterEach
     void close() {
         events.close();
         elections.close();
-        sync.close();
+        elsewhere.close();
     }
 
     @Test
@@ -185,7 +190,11 @@ class EventExamplesTest {
         }
         events.trim(archived);
 
-        assertThat(accounts.load("account-7").state()).isEqualTo(400);
+        assertThat(elsewhere
+                        .aggregates(decider.withSnapshots(Long.class, "v1", 100))
+                        .load("account-7")
+                        .state())
+                .isEqualTo(400);
         assertThat(cards.load("card-1").version()).isEqualTo(1);
     }
 
@@ -205,7 +214,7 @@ class EventExamplesTest {
 
         ShardOptions options = ShardOptions.defaults().withFencedTopics(events.topic());
 
-        assertThat(events.version("interest")).isOne();
+        assertThat(elsewhere.version("interest")).isOne();
         assertThat(options.fencedTopics()).extracting(topic -> topic.name()).containsExactly("events:accounts");
     }
 
@@ -215,7 +224,9 @@ class EventExamplesTest {
                 TYPES.withUpcaster("deposited", DepositedV1.class, old -> new Deposited(100 * old.euros()));
 
         try (var earlier = EventStore.open(
-                        sync, "accounts", EventTypes.of(DepositedV1.class).with("deposited", DepositedV1.class));
+                        nodes.node(),
+                        "accounts",
+                        EventTypes.of(DepositedV1.class).with("deposited", DepositedV1.class));
                 var current = EventStore.open(sync, "accounts", types)) {
             earlier.append("account-7", Expected.any(), List.of(new DepositedV1(2)));
             assertThat(current.read("account-7", 0, 1).get(0).data()).isEqualTo(new Deposited(200));
@@ -237,19 +248,17 @@ class EventExamplesTest {
         Optional<Long> balance = balances.get("account-7");
 
         assertThat(balance).contains(500L);
-        events.projection("total", total)
-                .start(elections)
-                .whenProcessed(result.position())
-                .get();
+        assertThat(new Beans().balances(nodes.node()).get("account-7")).contains(500L);
+        elsewhere.projection("total", total).start(elections);
         assertThat(total.state()).isEqualTo(500);
     }
 
     @Test
     void handlerSendsReceiptsForNewDeposits() throws Exception {
         List<Long> receipts = new CopyOnWriteArrayList<>();
-        events.append("account-7", Expected.any(), List.of(new Deposited(1)));
+        elsewhere.append("account-7", Expected.any(), List.of(new Deposited(1)));
         EventHandler handler = new Beans().receipts(events, (key, account, cents) -> receipts.add(cents));
-        events.append("account-7", Expected.any(), List.of(new Deposited(2), new Withdrawn(-3)));
+        elsewhere.append("account-7", Expected.any(), List.of(new Deposited(2), new Withdrawn(-3)));
 
         handler.start(elections).whenProcessed(events.position()).get();
 
@@ -265,7 +274,7 @@ class EventExamplesTest {
     void filters() {
         List<RecordedEvent<AccountEvent>> received = new CopyOnWriteArrayList<>();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
-        events.append("account-7", Expected.any(), List.of(new Withdrawn(-3), new Deposited(2)));
+        elsewhere.append("account-7", Expected.any(), List.of(new Withdrawn(-3), new Deposited(2)));
 
         EventFilter deposits = EventFilter.only(Deposited.class);
         EventFilter withoutAudits = EventFilter.ignoring("audited");
@@ -291,7 +300,7 @@ class EventExamplesTest {
         JdbcTemplate jdbc = new JdbcTemplate(database);
         jdbc.execute(SqlReadModel.SCHEMA);
         jdbc.execute("CREATE TABLE booking (generation BIGINT, account VARCHAR(400), cents BIGINT CHECK (cents <> 0))");
-        events.append("account-7", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
+        elsewhere.append("account-7", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
 
         SqlReadModel<AccountEvent> bookings =
                 new Beans().bookings(database, new JdbcTransactionManager(database), jdbc);

@@ -11,12 +11,16 @@ import io.distsync.job.SyncJobs;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Runs the example of docs/operations/migration.md that keeps the lock of ShedLock. */
 class ShedLockMigrationExampleTest {
+
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
 
     interface Reports {
         void write();
@@ -41,18 +45,18 @@ class ShedLockMigrationExampleTest {
     @Test
     void callOfAnOldNodeDoesNotRepeatTheRun() {
         AtomicInteger written = new AtomicInteger();
-        new ApplicationContextRunner()
+        ApplicationContextRunner node = nodes.contexts()
                 .withConfiguration(AutoConfigurations.of(
                         SyncAutoConfiguration.class, SyncLockAutoConfiguration.class, SyncJobsAutoConfiguration.class))
                 .withBean(Reports.class, () -> written::incrementAndGet)
-                .withUserConfiguration(Reporting.class)
-                .run(context -> {
-                    context.getBean(SyncJobs.class).trigger("report");
-                    await().until(() -> written.get() == 1);
+                .withUserConfiguration(Reporting.class);
+        node.run(context -> {
+            context.getBean(SyncJobs.class).trigger("report");
+            await().until(() -> written.get() == 1);
 
-                    context.getBean(Reporting.class).writeReport();
+            node.run(other -> other.getBean(Reporting.class).writeReport());
 
-                    assertThat(written).hasValue(1);
-                });
+            assertThat(written).hasValue(1);
+        });
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -28,19 +29,25 @@ class StreamExamplesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
+
     record Sale(String item, long cents) {}
 
-    private final SyncService service = SyncService.local();
+    private final SyncService service = nodes.node();
     private final EventStore<Sale> store =
             EventStore.open(service, "sales", EventTypes.of(Sale.class).with("sale", Sale.class));
+
+    private final EventStore<Sale> elsewhere =
+            EventStore.open(nodes.node(), "sales", EventTypes.of(Sale.class).with("sale", Sale.class));
 
     Flux<RecordedEvent<Sale>> events = SyncFlux.events(store, Version.ABSENT);
     Flux<Sale> sales = events.map(RecordedEvent::data);
 
     @BeforeEach
     void appendFourSales() {
-        store.append("order-1", Expected.any(), List.of(new Sale("tea", 100), new Sale("coffee", 200)));
-        store.append("order-2", Expected.any(), List.of(new Sale("tea", 300), new Sale("tea", 700)));
+        elsewhere.append("order-1", Expected.any(), List.of(new Sale("tea", 100), new Sale("coffee", 200)));
+        elsewhere.append("order-2", Expected.any(), List.of(new Sale("tea", 300), new Sale("tea", 700)));
         events = events.take(4); // Completion closes the last window, so no test waits for a timer.
         sales = sales.take(4);
     }
@@ -48,7 +55,7 @@ class StreamExamplesTest {
     @AfterEach
     void close() {
         store.close();
-        service.close();
+        elsewhere.close();
     }
 
     @Test
@@ -103,7 +110,7 @@ class StreamExamplesTest {
 
     @Test
     void joinWithState() {
-        service.send(AppState.class, new AppState(0, "summer"));
+        nodes.node().send(AppState.class, new AppState(0, "summer"));
         try (DistributedSync<AppState> state = service.sync(AppState.class)) {
             Flux<Long> revenue = sales.map(Sale::cents).scan(Long::sum);
 
@@ -135,7 +142,7 @@ class StreamExamplesTest {
         List<Sale> later = LongStream.range(0, 250)
                 .mapToObj(cents -> new Sale("tea", cents))
                 .toList();
-        store.append("order-3", Expected.any(), later);
+        elsewhere.append("order-3", Expected.any(), later);
 
         Flux<Sale> exported = SyncFlux.events(store, saved)
                 .limitRate(100)

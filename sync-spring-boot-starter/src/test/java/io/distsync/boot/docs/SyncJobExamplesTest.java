@@ -19,14 +19,17 @@ import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Runs the examples of {@link SyncJob} in docs/recipes/jobs.md. */
 class SyncJobExamplesTest {
+
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
 
     static class Invoices {
 
@@ -73,7 +76,7 @@ class SyncJobExamplesTest {
 
     @Test
     void annotatedMethodsRun() {
-        new ApplicationContextRunner()
+        nodes.contexts()
                 .withConfiguration(AutoConfigurations.of(
                         SyncAutoConfiguration.class,
                         SyncShardsAutoConfiguration.class,
@@ -92,6 +95,13 @@ class SyncJobExamplesTest {
                                 .extracting(JobRecord::outcome)
                                 .contains(SUCCEEDED);
                     });
+                    nodes.contexts()
+                            .withConfiguration(
+                                    AutoConfigurations.of(SyncAutoConfiguration.class, SyncJobsAutoConfiguration.class))
+                            .run(other -> assertThat(
+                                            other.getBean(SyncJobs.class).history("interest"))
+                                    .extracting(JobRecord::outcome)
+                                    .contains(SUCCEEDED));
                 });
     }
 }
