@@ -1,6 +1,9 @@
 package io.distsync.boot;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.core.annotation.AnnotatedElementUtils.getMergedAnnotation;
+import static org.springframework.core.annotation.AnnotatedElementUtils.isAnnotated;
 
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.testsupport.api.ApiFile;
@@ -16,12 +19,16 @@ import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.EndpointExtension;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -43,7 +50,7 @@ class PublicApiTest {
         constants(ObservationDocumentation.class).forEach(this::addObservation);
         assertAdded("observations");
         PublicApi.classesOfModule(SyncProperties.class)
-                .filter(type -> type.isAnnotationPresent(Endpoint.class))
+                .filter(type -> isAnnotated(type, Endpoint.class) || isAnnotated(type, EndpointExtension.class))
                 .forEach(this::addEndpoint);
         assertAdded("endpoints");
     }
@@ -84,16 +91,30 @@ class PublicApiTest {
     }
 
     private void addEndpoint(Class<?> type) {
-        String endpoint = "endpoint " + type.getAnnotation(Endpoint.class).id();
+        EndpointExtension extension = getMergedAnnotation(type, EndpointExtension.class);
+        Endpoint declaration =
+                requireNonNull(getMergedAnnotation(extension == null ? type : extension.endpoint(), Endpoint.class));
+        String endpoint = "endpoint " + declaration.id();
+        add(endpoint + " default access " + declaration.defaultAccess());
         for (Method method : type.getDeclaredMethods()) {
             OPERATIONS.stream().filter(method::isAnnotationPresent).forEach(operation -> {
                 String name = endpoint + " " + operation.getSimpleName() + " " + method.getName();
                 add(name);
                 for (Parameter parameter : method.getParameters()) {
-                    add(name + " parameter " + parameter.getName());
+                    if (parameter.getType() != SecurityContext.class) {
+                        add(name + " parameter " + parameter.getName());
+                    }
                 }
+                add(name + " path /" + selectors(method));
             });
         }
+    }
+
+    private static String selectors(Method operation) {
+        return Arrays.stream(operation.getParameters())
+                .filter(parameter -> parameter.isAnnotationPresent(Selector.class))
+                .map(parameter -> "{" + parameter.getName() + "}")
+                .collect(Collectors.joining("/"));
     }
 
     /** Those of all enums of the module that implement the type. */
