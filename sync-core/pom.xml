@@ -207,7 +207,6 @@
               <skip>false</skip>
               <excludes>
                 <exclude>releases/**</exclude>
-                <exclude>io/distsync/release/**</exclude>
               </excludes>
             </configuration>
           </execution>

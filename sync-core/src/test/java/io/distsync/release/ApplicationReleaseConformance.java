@@ -7,9 +7,11 @@ import static io.distsync.release.ShardCommands.SHARDS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.faults.Store;
 import io.distsync.lease.FencingToken;
 import io.distsync.release.ConfigCommands.Revision;
 import io.distsync.release.EventCommands.Event;
@@ -32,7 +34,7 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
     /** Outlasts the tests. */
     private static final Duration LEASE = Duration.ofMinutes(10);
 
-    ApplicationReleaseConformance(Mode mode) {
+    ApplicationReleaseConformance(Store.Kind mode) {
         super(mode, KilledApplication::of);
     }
 
@@ -41,6 +43,11 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         return super.releases().stream()
                 .filter(each -> !each.name().equals("0.1.0"))
                 .toList();
+    }
+
+    /** Returns whether the store has a shared level for caches. */
+    boolean sharesCachedValues() {
+        return true;
     }
 
     /** Returns both orders of the live nodes, each with a resource name of its own. */
@@ -137,6 +144,7 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
     @ParameterizedTest
     @MethodSource("killedNodes")
     void cachedValuesAreHits(KilledApplication killed, Node node) {
+        assumeTrue(sharesCachedValues());
         assertThat(node.cached(killed.name("loaded"))).isNotEmpty().isEqualTo(killed.cached());
     }
 
@@ -289,6 +297,7 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
 
     @Test
     void higherVersionReplacesGenerationOfPublishedOwnerWhichRebuildsItAfterRollback() {
+        assumeFalse(release.isAtLeast("0.2.0"), "WorkerReleaseConformance covers the releases that know versions");
         String store = "versioned";
         published.appendEvents(store, "a", 0, 2);
         published.appendOnce(store, "a", "poison", EventCommands.POISON);
@@ -415,6 +424,7 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
     @ParameterizedTest
     @MethodSource("directions")
     void cacheChangesReachTheMemoryOfOtherNode(Node writer, Node reader, String caches) {
+        assumeTrue(sharesCachedValues());
         Map<String, String> loaded = writer.loadCaches(caches, 1);
         awaitInMemory(reader, caches, loaded);
         assertThat(reader.loadCaches(caches, 2)).isNotEmpty().isEqualTo(loaded);

@@ -2,6 +2,7 @@ package io.distsync.release;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.faults.Store;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.Broadcaster;
 import io.distsync.backend.redis.RedisSyncBackend;
@@ -13,7 +14,7 @@ import java.util.Set;
 
 /**
  * Opens the backend of a node from the Redis port and, in Kafka mode, the bootstrap servers. Keys and topics have a
- * prefix in Kafka mode and none in Redis mode.
+ * prefix in Kafka mode and none in Redis mode. The stores of other modules name a {@link Store.Connector}.
  */
 final class Backends {
 
@@ -23,6 +24,9 @@ final class Backends {
     private Backends() {}
 
     static SyncBackend open(List<String> servers) {
+        if (servers.get(servers.size() - 1).startsWith(Store.CONNECTOR)) {
+            return Store.open(servers);
+        }
         return servers.size() == 1
                 ? redis(servers).build()
                 : KafkaSyncBackend.builder(redis(servers).prefix("shop:"), Map.of("bootstrap.servers", servers.get(1)))

@@ -55,17 +55,17 @@ interface EventCommands {
 
     void erase(String store, String stream, long number);
 
-    /** Replaces an event by one with the given amount. Only the current build can redact. */
+    /** Replaces an event by one with the given amount. Release 7b9415ca lacks this command. */
     void redact(String store, String stream, long number, long amount);
 
-    /** Only the current build can delete. */
+    /** Release 7b9415ca lacks this command. */
     void deleteStream(String store, String stream);
 
     void trim(String store, Version position);
 
     void startProjection(String store, Duration lease);
 
-    /** Starts version 2 of the projection, which adds each amount ten times and stops at {@link #POISON}. Only the current build has versions. */
+    /** Starts version 2 of the projection, which adds each amount ten times and stops at {@link #POISON}. Release 7b9415ca lacks this command. */
     void startSecondVersion(String store, Duration lease);
 
     void closeProjection(String store);

@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class EventNode implements EventCommands {
 
     private static final int PAGE = 100;
-    private static final EventTypes<Document> TYPES =
-            EventTypes.of(Document.class).with("document.v1", Document.class);
+    static final EventTypes<Document> TYPES = EventTypes.of(Document.class).with("document.v1", Document.class);
 
     /** The state of an aggregate. */
     record Sum(long value) {}
@@ -306,7 +305,10 @@ final class EventNode implements EventCommands {
 
     @Override
     public Progress progress(String store) {
-        ProjectionStatus status = open(store).projection().status();
+        return progress(open(store).projection().status());
+    }
+
+    static Progress progress(ProjectionStatus status) {
         ProjectionStatus.Generation active = status.active();
         return new Progress(
                 status.state().name(),

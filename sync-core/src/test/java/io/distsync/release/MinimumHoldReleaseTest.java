@@ -63,11 +63,15 @@ class MinimumHoldReleaseTest {
 
         assertThat(beginOnPublished("new")).isEqualTo("false");
         assertThat(markers.begin("new", PERIOD)).isFalse();
-        // The first access starts the grace period of a topic, so each release starts one of them.
-        assertThat(beginOnPublished("old-1")).isEqualTo("false");
-        assertThat(markers.begin("old-1", PERIOD)).isFalse();
-        assertThat(markers.begin("old-2", PERIOD)).isFalse();
-        assertThat(beginOnPublished("old-2")).isEqualTo("false");
+        if (release.isAtLeast("0.2.0")) { // Its markers have a fixed end.
+            assertThat(markers.begin("old-1", PERIOD)).isTrue();
+        } else {
+            // The first access starts the grace period of a topic, so each release starts one of them.
+            assertThat(beginOnPublished("old-1")).isEqualTo("false");
+            assertThat(markers.begin("old-1", PERIOD)).isFalse();
+            assertThat(markers.begin("old-2", PERIOD)).isFalse();
+            assertThat(beginOnPublished("old-2")).isEqualTo("false");
+        }
 
         skipToEnd("new");
         eventually().until(() -> beginOnPublished("new").equals("true"));

@@ -11,4 +11,5 @@ interface Node
                 EventCommands,
                 ShardCommands,
                 ConfigCommands,
-                CacheCommands {}
+                CacheCommands,
+                WorkerCommands {}

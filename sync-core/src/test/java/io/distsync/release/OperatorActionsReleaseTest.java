@@ -89,7 +89,7 @@ class OperatorActionsReleaseTest {
         Map<?, ?> holder =
                 (Map<?, ?>) ((List<?>) find(locks.inventory()).details().get("holders")).get(0);
         assertThat(holder.get("token")).isEqualTo(old.toString());
-        assertThat(holder.containsKey("since")).isEqualTo(release.equals(Release.current()));
+        assertThat(holder.containsKey("since")).isEqualTo(release.isAtLeast("0.2.0"));
         long pid = node.pid();
         processes.pause(pid);
 

@@ -7,8 +7,8 @@ interface ProcessCommands {
 
     long pid();
 
-    /** Returns every class path location that contains the library. */
-    List<String> libraries();
+    /** Returns every class path location that contains a class. */
+    List<String> libraries(String type);
 
     /** Returns the warnings about unreadable data that the library has logged since the last call. */
     List<String> unreadable();

@@ -14,6 +14,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.testsupport.redis.RedisServer;
@@ -44,7 +45,7 @@ class RedisReleaseTest extends ReleaseConformance {
     @Test
     @Order(Integer.MAX_VALUE - 1) // runs late because it affects all topics
     void firstReplicaOpensOneEpochAtMost() {
-        RedisServer redis = servers.redis();
+        RedisServer redis = ((Servers) servers).redis();
         current.increment("replicated", 1);
         String id = replicationId(redis);
         Set<Long> epochs = new HashSet<>();

@@ -2,11 +2,12 @@ package io.distsync.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
-import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.faults.Store;
 import io.distsync.election.Leader;
 import io.distsync.lease.FencingToken;
 import io.distsync.registry.RegistrationStatus;
@@ -45,17 +46,17 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
 
     private static final Pattern FIELD = Pattern.compile("\"\\w+\":");
 
-    ReleaseConformance(Mode mode) {
+    ReleaseConformance(Store.Kind mode) {
         super(mode, KilledNode::of);
     }
 
     @Test
     void nodesRunTheirReleases() {
-        assertThat(published.libraries())
+        assertThat(published.libraries(SyncService.class.getName()))
                 .singleElement()
                 .asString()
                 .contains(release.location(Library.CORE).toString());
-        assertThat(current.libraries())
+        assertThat(current.libraries(SyncService.class.getName()))
                 .singleElement()
                 .asString()
                 .contains(Release.current().location(Library.CORE).toString());

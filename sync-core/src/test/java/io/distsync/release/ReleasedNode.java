@@ -62,6 +62,9 @@ public final class ReleasedNode implements ProcessCommands {
             parts.add(new ConfigNode(owner, service));
             parts.add(new CacheNode(service));
         }
+        if (SyncService.class.getResource("job/SyncJobs.class") != null) { // since 0.2.0
+            parts.add(new WorkerNode(owner, backend, service));
+        }
         try (BufferedReader commands =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
@@ -87,8 +90,8 @@ public final class ReleasedNode implements ProcessCommands {
     }
 
     @Override
-    public List<String> libraries() {
-        String name = SyncService.class.getName().replace('.', '/') + ".class";
+    public List<String> libraries(String type) {
+        String name = type.replace('.', '/') + ".class";
         return SyncService.class
                 .getClassLoader()
                 .resources(name)

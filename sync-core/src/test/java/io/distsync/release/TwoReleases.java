@@ -6,8 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
-import io.distsync.backend.faults.Servers;
-import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.faults.Store;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
@@ -42,13 +41,13 @@ abstract class TwoReleases<K> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Mode mode;
+    private final Store.Kind mode;
     private final BiFunction<Release, Node, K> storeData;
 
     @Parameter
     Release release;
 
-    Servers servers;
+    Store servers;
     Processes processes;
 
     /** A node of the published release. */
@@ -60,7 +59,7 @@ abstract class TwoReleases<K> {
     private K killedPublished;
     private K killedCurrent;
 
-    TwoReleases(Mode mode, BiFunction<Release, Node, K> storeData) {
+    TwoReleases(Store.Kind mode, BiFunction<Release, Node, K> storeData) {
         this.mode = mode;
         this.storeData = storeData;
     }
@@ -71,9 +70,11 @@ abstract class TwoReleases<K> {
 
     @BeforeParameterizedClassInvocation
     void start() {
-        servers = Servers.start(mode, Durability.NONE);
+        servers = mode.start(Durability.NONE);
         processes = new Processes();
         Node writingPublished = launch(release);
+        // The published release connects first, so it creates the tables of a database.
+        eventually().untilAsserted(() -> writingPublished.head("probe"));
         Node writingCurrent = launch(Release.current());
         published = launch(release);
         current = launch(Release.current());

@@ -16,14 +16,15 @@ import java.util.stream.Stream;
 public record Release(String name) {
 
     /** The names of the published releases, oldest first. */
-    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca");
+    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0");
 
     private static final Release CURRENT = new Release("current");
 
     /** A module whose jar belongs to a release. */
     public enum Library {
         CORE("sync-core", "io.distsync.SyncService"),
-        RAFT("sync-raft", "io.distsync.backend.raft.RaftSyncBackend");
+        RAFT("sync-raft", "io.distsync.backend.raft.RaftSyncBackend"),
+        JDBC("sync-jdbc", "io.distsync.backend.jdbc.JdbcSyncBackend");
 
         private final String module;
         private final String mainType;
@@ -63,6 +64,11 @@ public record Release(String name) {
     /** Returns the newest published release. */
     public static Release previous() {
         return new Release(PUBLISHED.get(PUBLISHED.size() - 1));
+    }
+
+    /** Returns whether this is the published release with the given name, a later one, or the current build. */
+    public boolean isAtLeast(String published) {
+        return equals(CURRENT) || PUBLISHED.indexOf(name) >= PUBLISHED.indexOf(published);
     }
 
     /** Returns the folder of the released jars. */

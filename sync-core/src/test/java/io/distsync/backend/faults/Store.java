@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** The running server of a fault test. A module implements this interface to run the shared scenarios on its own store. */
-interface Store extends AutoCloseable {
+public interface Store extends AutoCloseable {
 
     /** Marks an argument that names a {@link Connector}. */
     String CONNECTOR = "connector=";

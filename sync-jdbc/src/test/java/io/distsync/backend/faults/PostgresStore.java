@@ -18,9 +18,12 @@ import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A PostgreSQL server with {@code fsync} on, and the tables in its database {@code postgres}. */
-record PostgresStore(PostgresServer server) implements Store {
+public record PostgresStore(PostgresServer server) implements Store {
 
     static final Kind KIND = durability -> launch();
+
+    /** Starts a server without tables and without {@code fsync}. The first node creates the tables. */
+    public static final Kind EMPTY = durability -> new PostgresStore(PostgresServer.start());
 
     private static final String DATABASE = "postgres";
     private static final String OTHER_SESSIONS =

@@ -43,6 +43,7 @@ class OperationsTest {
             redis(SERVER, (redis, manual) -> RedisProcedures.removeStuckLock(redis), "Removing a stuck lock"),
             redis(SERVER, RedisProcedures::deleteTopic, "Deleting a damaged topic"),
             rollingUpdateFrom(new Release("0.1.0")),
+            rollingUpdateFrom(new Release("7b9415ca")),
             rollingUpdateFrom(Release.previous()),
             redis(
                     SERVER,

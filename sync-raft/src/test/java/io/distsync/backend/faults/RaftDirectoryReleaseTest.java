@@ -127,7 +127,7 @@ class RaftDirectoryReleaseTest {
 
     private static void assertMembersRun(ProcessCluster cluster, Release expected) {
         for (String member : cluster.names()) {
-            for (Library library : Library.values()) {
+            for (Library library : List.of(Library.CORE, Library.RAFT)) {
                 assertThat(cluster.on(member).location(library))
                         .isEqualTo(expected.location(library).toString());
             }

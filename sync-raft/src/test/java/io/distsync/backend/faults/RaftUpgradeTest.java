@@ -75,7 +75,7 @@ class RaftUpgradeTest {
 
             cluster.restart("a", NEW);
             awaitWritesLedBy(old, workload);
-            awaitClock("a", Objects::isNull);
+            awaitClock("a", old.isAtLeast("0.2.0") ? Objects::nonNull : Objects::isNull);
             cluster.restart("b", NEW);
             awaitWritesLedBy(NEW, workload);
             awaitClock("a", Objects::nonNull);
@@ -153,7 +153,7 @@ class RaftUpgradeTest {
         }
     }
 
-    /** The store reports a clock once a majority runs this build. An election can fail a single read. */
+    /** The store reports a clock once a majority runs 0.2.0 or later. An election can fail a single read. */
     private void awaitClock(String member, Predicate<@Nullable Instant> expected) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(NotAppliedException.class)

@@ -18,18 +18,25 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
 
-/** Exchanges generated values between the format of this build and that of release 7b9415ca. */
+/** Exchanges generated values between the format of this build and that of each release. */
+@ParameterizedClass(name = "release {0}")
+@ValueSource(strings = {"7b9415ca", "0.2.0"})
 class CacheValueReleaseTest {
 
     private static final List<String> PACKAGES = List.of("io.distsync", "java");
 
-    private final ReleaseLoader loader = new ReleaseLoader();
-    private final PayloadFormat<Object> released = releasedFormat();
+    private final ReleaseLoader loader;
+    private final PayloadFormat<Object> released;
     private final PayloadFormat<Object> current = new CacheValueFormat(new TrustedClasses(PACKAGES, null));
 
-    CacheValueReleaseTest() throws ReflectiveOperationException {}
+    CacheValueReleaseTest(String release) throws ReflectiveOperationException {
+        loader = new ReleaseLoader(release);
+        released = releasedFormat();
+    }
 
     @AfterEach
     void closeJar() throws IOException {
@@ -101,9 +108,9 @@ class CacheValueReleaseTest {
     /** Prefers the classes of the released jar to those of this build. */
     private static final class ReleaseLoader extends URLClassLoader {
 
-        ReleaseLoader() {
+        ReleaseLoader(String release) {
             super(
-                    new URL[] {ReleaseLoader.class.getResource("/releases/cache-format-7b9415ca.jar")},
+                    new URL[] {ReleaseLoader.class.getResource("/releases/cache-format-" + release + ".jar")},
                     ReleaseLoader.class.getClassLoader());
         }
 

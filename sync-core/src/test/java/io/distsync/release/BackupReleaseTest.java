@@ -1,0 +1,93 @@
+package io.distsync.release;
+
+import static io.distsync.release.TwoReleases.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.faults.Processes;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Servers;
+import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.release.EventCommands.Loaded;
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.ServerTest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that this build restores everything from the backup file that a published release has written. */
+@ServerTest
+class BackupReleaseTest {
+
+    static List<Release> releases() {
+        return Release.published(Release.Library.CORE).stream()
+                .filter(release -> release.isAtLeast("0.2.0"))
+                .toList();
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("releases")
+    void backupIsRestoredCompletely(Release release, @TempDir Path folder) {
+        String file = folder.resolve("shop.backup").toString();
+        try (Servers source = Servers.start(Mode.REDIS, Durability.NONE);
+                Servers target = Servers.start(Mode.REDIS, Durability.NONE);
+                Processes processes = new Processes()) {
+            Node published = NodeProcess.launch(processes, release, source.arguments());
+            Node current = NodeProcess.launch(processes, Release.current(), target.arguments());
+            KilledNode topics = KilledNode.of(release, published);
+            KilledApplication application = KilledApplication.of(release, published);
+            KilledWorker worker = KilledWorker.of(release, published);
+            published.backUp(file);
+            processes.kill(published.pid());
+
+            current.restore(file);
+
+            assertTopics(topics, current);
+            assertRecipes(topics, current);
+            assertApplication(application, current);
+            worker.assertJobsContinueOn(current);
+            worker.assertHandlerContinuesOn(current);
+            worker.assertProjectionKeepsItsVersionOn(current);
+            worker.assertEditedStreamsOn(current);
+            worker.assertAuditTrailOn(current);
+            assertThat(current.unreadable()).isEmpty();
+        }
+    }
+
+    /** A backup omits renewable leases, and the logs of topics with a limited retention. */
+    private static void assertTopics(KilledNode killed, Node node) {
+        String writer = killed.release().name();
+        killed.topics()
+                .forEach((sample, stored) -> assertThat(
+                                node.read(writer, sample).entries())
+                        .as("%s", sample)
+                        .isEqualTo(stored.entries().stream()
+                                .filter(entry -> entry.leaseId() == null)
+                                .toList()));
+        assertThat(node.read(writer, Sample.EVERYTHING))
+                .isEqualTo(killed.topics().get(Sample.EVERYTHING));
+    }
+
+    private static void assertRecipes(KilledNode killed, Node node) {
+        assertThat(node.add(killed.name("held"), 1)).isEqualTo(42);
+        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(7);
+        node.lock(killed.name("lost"), Duration.ofMinutes(10));
+        assertThat(eventually().until(() -> node.lockToken(killed.name("lost")), Objects::nonNull))
+                .isGreaterThan(killed.lostLock());
+    }
+
+    private static void assertApplication(KilledApplication killed, Node node) {
+        int commands = KilledApplication.COMMANDS;
+        assertThat(node.allEvents(killed.name("streams"))).isEqualTo(killed.events());
+        assertThat(node.handle(killed.name("streams"), "account", "command 1", 10))
+                .isTrue();
+        assertThat(node.allEvents(killed.name("trimmed"))).isEqualTo(killed.retained());
+        assertThat(node.load(killed.name("trimmed"), "account")).isEqualTo(new Loaded(10L * commands, commands, 2));
+        assertThat(node.projected(killed.name("projected"))).isEqualTo(Map.of("a", 3L, "b", 5L));
+        assertThat(node.revisions(killed.name("shop"), "prod")).isEqualTo(killed.revisions());
+    }
+}

@@ -1,0 +1,41 @@
+package io.distsync.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.faults.PostgresStore;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the release compatibility suite of event stores, shards, configuration and caches in PostgreSQL mode. */
+@FullBuildTest
+class PostgresApplicationReleaseTest extends ApplicationReleaseConformance {
+
+    PostgresApplicationReleaseTest() {
+        super(PostgresStore.EMPTY);
+    }
+
+    @Override
+    List<Release> releases() {
+        return Release.published(Library.JDBC);
+    }
+
+    @Override
+    boolean sharesCachedValues() {
+        return false;
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void evictionsReachTheMemoryOfOtherNode(Node writer, Node reader, String caches) {
+        reader.loadCaches(caches, 1);
+        assertThat(reader.cached(caches)).isNotEmpty();
+
+        writer.evictCaches(caches);
+
+        eventually().untilAsserted(() -> assertThat(reader.cached(caches)).isEmpty());
+    }
+}
