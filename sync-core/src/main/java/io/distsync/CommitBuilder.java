@@ -1,10 +1,12 @@
 package io.distsync;
 
 import io.distsync.backend.Check;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.lease.Fence;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -49,6 +51,16 @@ public final class CommitBuilder<V> {
         return check(Check.fence(name, token));
     }
 
+    /**
+     * Checks and raises each token of the fence, as {@link #fence(String, Version)} does.
+     *
+     * @since 0.3.0
+     */
+    public CommitBuilder<V> fence(Fence fence) {
+        fence.tokens().forEach((name, token) -> fence(name, token.version()));
+        return this;
+    }
+
     /** Writes the entry without a lease. */
     public CommitBuilder<V> put(String key, V value) {
         return put(key, value, LeaseOptions.none());
@@ -56,12 +68,12 @@ public final class CommitBuilder<V> {
 
     /** Writes the entry, and applies the lease options. */
     public CommitBuilder<V> put(String key, V value, LeaseOptions lease) {
-        return mutate(Mutation.put(key, payload(value), lease.rule()));
+        return mutate(Mutation.put(key, payload(value), rule(lease)));
     }
 
     /** Writes a new entry whose key is the prefix followed by the zero-padded revision of this change. */
     public CommitBuilder<V> putSequential(String prefix, V value, LeaseOptions lease) {
-        return mutate(Mutation.putSequential(prefix, payload(value), lease.rule()));
+        return mutate(Mutation.putSequential(prefix, payload(value), rule(lease)));
     }
 
     /** Deletes the entry. Deleting an absent entry has no effect. */
@@ -76,7 +88,7 @@ public final class CommitBuilder<V> {
 
     /** Adds the delta as {@link #add(String, long)} does, and applies the lease options. */
     public CommitBuilder<V> add(String key, long delta, LeaseOptions lease) {
-        return mutate(Mutation.add(key, delta, lease.rule()));
+        return mutate(Mutation.add(key, delta, rule(lease)));
     }
 
     /** Reads these entries atomically with the commit: after the mutations, or unchanged after a conflict. */
@@ -117,5 +129,13 @@ public final class CommitBuilder<V> {
 
     private Payload payload(V value) {
         return format.payload(Objects.requireNonNull(value, "value"), null);
+    }
+
+    private static LeaseRule rule(LeaseOptions lease) {
+        if (lease.choice().dependsOnEntry()) {
+            throw new IllegalArgumentException("a commit cannot use ttlOnCreate, because it does not read the entry; "
+                    + "use SyncMap.update, or expectAbsent with LeaseOptions.ttl");
+        }
+        return lease.choice().onCreate();
     }
 }

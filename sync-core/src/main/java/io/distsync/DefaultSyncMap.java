@@ -2,12 +2,12 @@ package io.distsync;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
-import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.service.TopicRuntime;
@@ -70,42 +70,42 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update) {
-        return calls().update(Limits.checkKey(key), update, LeaseRule.keep());
+        return calls().update(Limits.checkKey(key), update, LeaseChoice.KEEP);
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update) {
-        return calls().updateAsync(Limits.checkKey(key), update, LeaseRule.keep());
+        return calls().updateAsync(Limits.checkKey(key), update, LeaseChoice.KEEP);
     }
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return calls().update(Limits.checkKey(key), update, lease.rule());
+        return calls().update(Limits.checkKey(key), update, lease.choice());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return calls().updateAsync(Limits.checkKey(key), update, lease.rule());
+        return calls().updateAsync(Limits.checkKey(key), update, lease.choice());
     }
 
     @Override
     public Versioned<V> put(String key, V value) {
-        return calls().put(Limits.checkKey(key), value, LeaseRule.none());
+        return calls().put(Limits.checkKey(key), value, LeaseChoice.NONE);
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value) {
-        return calls().putAsync(Limits.checkKey(key), value, LeaseRule.none());
+        return calls().putAsync(Limits.checkKey(key), value, LeaseChoice.NONE);
     }
 
     @Override
     public Versioned<V> put(String key, V value, LeaseOptions lease) {
-        return calls().put(Limits.checkKey(key), value, lease.rule());
+        return calls().put(Limits.checkKey(key), value, lease.choice());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value, LeaseOptions lease) {
-        return calls().putAsync(Limits.checkKey(key), value, lease.rule());
+        return calls().putAsync(Limits.checkKey(key), value, lease.choice());
     }
 
     @Override
@@ -120,12 +120,22 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
 
     @Override
     public CasResult<V> compareAndSet(String key, Version expected, V value) {
-        return calls().compareAndSet(Limits.checkKey(key), expected, value);
+        return calls().compareAndSet(Limits.checkKey(key), expected, value, LeaseChoice.KEEP);
     }
 
     @Override
     public CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value) {
-        return calls().compareAndSetAsync(Limits.checkKey(key), expected, value);
+        return calls().compareAndSetAsync(Limits.checkKey(key), expected, value, LeaseChoice.KEEP);
+    }
+
+    @Override
+    public CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
+        return calls().compareAndSet(Limits.checkKey(key), Version.ABSENT, value, lease.choice());
+    }
+
+    @Override
+    public CompletableFuture<CasResult<V>> putIfAbsentAsync(String key, V value, LeaseOptions lease) {
+        return calls().compareAndSetAsync(Limits.checkKey(key), Version.ABSENT, value, lease.choice());
     }
 
     @Override
@@ -235,6 +245,24 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     public MapReplica<V> replica() {
         requireOpen();
         return runtime.views().replica(openHandles);
+    }
+
+    @Override
+    public CompletableFuture<MapReplica<V>> replicaAsync() {
+        requireOpen();
+        return runtime.views().replicaAsync(openHandles);
+    }
+
+    @Override
+    public DistributedSync<V> sync(String key) {
+        requireOpen();
+        return runtime.views().sync(Limits.checkKey(key), openHandles);
+    }
+
+    @Override
+    public CompletableFuture<DistributedSync<V>> syncAsync(String key) {
+        requireOpen();
+        return runtime.views().syncAsync(Limits.checkKey(key), openHandles);
     }
 
     private TopicCalls<V> calls() {

@@ -6,7 +6,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /**
- * A handle on a live local view of one topic's state. {@link #status()} reports whether the view is current. All
+ * A handle on a live local view of a topic's state, or of one entry of a map. {@link #status()} reports whether the view is current. All
  * handles of a topic in one service share one view. Handles are thread-safe.
  */
 public interface DistributedSync<T> extends AutoCloseable {
@@ -18,10 +18,13 @@ public interface DistributedSync<T> extends AutoCloseable {
      * Returns the last known state without I/O. The state is at least as new as every update that this service has
      * acknowledged. If no state is stored, returns the topic's initial value, or {@code null} if the topic has none. A
      * closed handle still returns the last known state.
+     *
+     * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait if the store is known
+     * to be unreachable, or on an event loop. It then logs a warning, and {@link #status()} is not current.
      */
     T get();
 
-    /** Returns the last known state with its version. */
+    /** Returns the last known state with its version, and waits as {@link #get} does. */
     Versioned<T> versioned();
 
     /** Returns whether the view is current. */
@@ -29,7 +32,8 @@ public interface DistributedSync<T> extends AutoCloseable {
 
     /**
      * Waits until the state has changed since this method last returned true on this handle. The first call compares
-     * with the state at the time when the handle was opened.
+     * with the state at the time when the handle was opened. The first load of the view counts as a change only
+     * if no read has waited for it.
      *
      * @return false if the timeout elapsed or the handle was closed
      */

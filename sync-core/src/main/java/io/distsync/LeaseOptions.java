@@ -1,18 +1,19 @@
 package io.distsync;
 
 import io.distsync.backend.LeaseRule;
+import io.distsync.internal.backend.LeaseChoice;
 import java.time.Duration;
 
 /** Specifies how a write affects the lease of its entry. */
 public final class LeaseOptions {
 
-    private static final LeaseOptions KEEP = new LeaseOptions(LeaseRule.keep());
-    private static final LeaseOptions NONE = new LeaseOptions(LeaseRule.none());
+    private static final LeaseOptions KEEP = new LeaseOptions(LeaseChoice.KEEP);
+    private static final LeaseOptions NONE = new LeaseOptions(LeaseChoice.NONE);
 
-    private final LeaseRule rule;
+    private final LeaseChoice choice;
 
-    private LeaseOptions(LeaseRule rule) {
-        this.rule = rule;
+    private LeaseOptions(LeaseChoice choice) {
+        this.choice = choice;
     }
 
     /** Keeps the entry's lease, if any, with its remaining time. */
@@ -30,7 +31,17 @@ public final class LeaseOptions {
      * not extend this time.
      */
     public static LeaseOptions ttl(Duration ttl) {
-        return new LeaseOptions(LeaseRule.fixed(ttl));
+        return new LeaseOptions(LeaseChoice.always(LeaseRule.fixed(ttl)));
+    }
+
+    /**
+     * Sets a {@linkplain #ttl time to live} if the write creates the entry. An existing entry keeps its lease, so later
+     * writes do not postpone the expiry. A {@link CommitBuilder} refuses these options, because it does not read the entry.
+     *
+     * @since 0.3.0
+     */
+    public static LeaseOptions ttlOnCreate(Duration ttl) {
+        return new LeaseOptions(new LeaseChoice(LeaseRule.fixed(ttl), LeaseRule.keep()));
     }
 
     /**
@@ -41,10 +52,10 @@ public final class LeaseOptions {
      * @throws IllegalArgumentException if the id is empty or too long, or if the time to live is out of range
      */
     public static LeaseOptions lease(String id, Duration ttl) {
-        return new LeaseOptions(LeaseRule.set(id, ttl));
+        return new LeaseOptions(LeaseChoice.always(LeaseRule.set(id, ttl)));
     }
 
-    LeaseRule rule() {
-        return rule;
+    LeaseChoice choice() {
+        return choice;
     }
 }

@@ -16,6 +16,9 @@ public interface MapListener<V> {
      *
      * <p>The entries include every change up to {@code head}, and the following changes start there. An entry can be
      * newer than the head, because a large snapshot is read in pages. Skip a change that is not newer than its entry.
+     *
+     * <p>A listener that does not override this method, such as a lambda, receives each snapshot through {@link #onChanges}: a
+     * write for each entry that is new to the listener, and a delete for each entry that has vanished.
      */
     default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {}
 

@@ -5,12 +5,16 @@ import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
 
-/** A live local copy of a map that serves reads without I/O. It is thread-safe. */
+/**
+ * A live local copy of a map that serves reads without I/O. It is thread-safe.
+ *
+ * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait if the store is known
+ * to be unreachable, or on an event loop. It then logs a warning, and {@link #status()} is not current.
+ */
 public interface MapReplica<V> extends AutoCloseable {
 
     /**
-     * Returns the last known entry. It is at least as new as every write that this service has acknowledged since the
-     * replica was opened.
+     * Returns the last known entry. It is at least as new as every write that this service has acknowledged.
      */
     Optional<Versioned<V>> get(String key);
 

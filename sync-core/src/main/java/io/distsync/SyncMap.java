@@ -39,7 +39,10 @@ public interface SyncMap<V> extends AutoCloseable {
     /** The asynchronous form of {@link #update(String, UnaryOperator)}. */
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update);
 
-    /** Replaces the value with the result of a function, and applies the lease options. */
+    /**
+     * Replaces the value with the result of a function, and applies the lease options. If they change the lease, the entry
+     * is written even if its content is unchanged.
+     */
     Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease);
 
     /** The asynchronous form of {@link #update(String, UnaryOperator, LeaseOptions)}. */
@@ -68,6 +71,43 @@ public interface SyncMap<V> extends AutoCloseable {
 
     /** The asynchronous form of {@link #compareAndSet}. */
     CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value);
+
+    /**
+     * Creates the entry unless it exists. Of any number of concurrent calls, exactly one {@linkplain CasResult#isCommitted
+     * commits}, and the others receive the stored entry.
+     *
+     * @since 0.3.0
+     */
+    default CasResult<V> putIfAbsent(String key, V value) {
+        return compareAndSet(key, Version.ABSENT, value);
+    }
+
+    /**
+     * The asynchronous form of {@link #putIfAbsent(String, Object)}.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<CasResult<V>> putIfAbsentAsync(String key, V value) {
+        return compareAndSetAsync(key, Version.ABSENT, value);
+    }
+
+    /**
+     * Creates the entry with a lease, unless it exists. An existing entry keeps its value and its lease.
+     *
+     * @since 0.3.0
+     */
+    default CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
+        throw notImplemented("putIfAbsent");
+    }
+
+    /**
+     * The asynchronous form of {@link #putIfAbsent(String, Object, LeaseOptions)}.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<CasResult<V>> putIfAbsentAsync(String key, V value, LeaseOptions lease) {
+        throw notImplemented("putIfAbsentAsync");
+    }
 
     /** Removes the entry and returns whether it existed. */
     boolean remove(String key);
@@ -115,7 +155,7 @@ public interface SyncMap<V> extends AutoCloseable {
      * @throws UnsupportedOperationException if a custom implementation does not override this method
      */
     default CompletableFuture<MapPage<V>> readAllAsync(String prefix) {
-        throw new UnsupportedOperationException("readAllAsync");
+        throw notImplemented("readAllAsync");
     }
 
     /** Renews leases and returns the leases that are gone. See {@link io.distsync.backend.SyncBackend#keepAlive}. */
@@ -141,7 +181,40 @@ public interface SyncMap<V> extends AutoCloseable {
     /** Opens a handle to a live local copy of all entries. All handles share one copy. */
     MapReplica<V> replica();
 
-    /** Closes this map's replicas and subscriptions. The stored entries remain. */
+    /**
+     * Opens a {@link #replica} and completes once it has loaded. Cancelling the future closes the handle.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<MapReplica<V>> replicaAsync() {
+        throw notImplemented("replicaAsync");
+    }
+
+    /**
+     * Opens a handle to a live view of one entry, as {@link SyncService#sync(Topic)} does for a single state. The view loads
+     * and holds no other entry. The caller closes the handle.
+     *
+     * @since 0.3.0
+     */
+    default DistributedSync<V> sync(String key) {
+        throw notImplemented("sync");
+    }
+
+    /**
+     * Opens a {@linkplain #sync handle} and completes once its view is current. Cancelling the future closes the handle.
+     *
+     * @since 0.3.0
+     */
+    default CompletableFuture<DistributedSync<V>> syncAsync(String key) {
+        throw notImplemented("syncAsync");
+    }
+
+    /** Closes this map's handles, replicas and subscriptions. The stored entries remain. */
     @Override
     void close();
+
+    /** The default methods let an application's own implementation from an earlier release compile. */
+    private UnsupportedOperationException notImplemented(String method) {
+        return new UnsupportedOperationException(getClass().getName() + " does not implement " + method);
+    }
 }

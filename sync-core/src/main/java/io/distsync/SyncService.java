@@ -1,25 +1,28 @@
 package io.distsync;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.LeaseRule;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.Codec;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.internal.service.TopicCacheStore;
 import io.distsync.internal.service.TopicRuntime;
 import io.distsync.internal.service.TopicRuntimes;
+import io.distsync.lease.Fence;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -84,14 +87,15 @@ public final class SyncService implements AutoCloseable {
      * Replaces the state with the result of a function. The service applies the function, commits the result by
      * compare-and-set and retries after a conflict. Updates are linearizable per topic.
      *
-     * <p>The function must be pure, because it may run more than once and on any thread. Only its last run counts.
+     * <p>The function may change its argument in place, or return a new object. It must have no other effect, because it
+     * may run more than once and on any thread. Only its last run counts.
      * Concurrent updates of one topic are applied in the order of the calls and share one commit, with one revision
      * each. The caller receives a result or the function's exception only after the store has confirmed that the
      * function saw the current state.
      *
      * <ul>
-     *   <li>If the function returns an equal value, nothing is written or broadcast. The call returns the current
-     * state.
+     *   <li>If the function leaves the content unchanged, nothing is written or broadcast. The call returns the
+     *       current state.
      *   <li>If the function throws, nothing is written. Only this caller receives the exception, unwrapped.
      *   <li>If the function updates its own topic, that update immediately throws {@link IllegalStateException}.
      *   <li>The function can update another topic, but should not, because it may run again.
@@ -103,22 +107,22 @@ public final class SyncService implements AutoCloseable {
      * @throws NullPointerException if the function returns null; nothing is written
      */
     public <T> Versioned<T> optimisticUpdate(Class<T> type, UnaryOperator<T> update) {
-        return runtime(type).calls().update(STATE, update, LeaseRule.keep());
+        return runtime(type).calls().update(STATE, update, LeaseChoice.KEEP);
     }
 
     /** Updates the state of an explicit topic, as {@link #optimisticUpdate(Class, UnaryOperator)} does. */
     public <T> Versioned<T> optimisticUpdate(Topic<T> topic, UnaryOperator<T> update) {
-        return runtime(topic).calls().update(STATE, update, LeaseRule.keep());
+        return runtime(topic).calls().update(STATE, update, LeaseChoice.KEEP);
     }
 
     /** The asynchronous form of {@link #optimisticUpdate(Class, UnaryOperator)}. */
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Class<T> type, UnaryOperator<T> update) {
-        return runtime(type).calls().updateAsync(STATE, update, LeaseRule.keep());
+        return runtime(type).calls().updateAsync(STATE, update, LeaseChoice.KEEP);
     }
 
     /** The asynchronous form of {@link #optimisticUpdate(Topic, UnaryOperator)}. */
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Topic<T> topic, UnaryOperator<T> update) {
-        return runtime(topic).calls().updateAsync(STATE, update, LeaseRule.keep());
+        return runtime(topic).calls().updateAsync(STATE, update, LeaseChoice.KEEP);
     }
 
     /**
@@ -131,13 +135,32 @@ public final class SyncService implements AutoCloseable {
      * @throws io.distsync.error.StaleTokenException if the fence has seen a newer token; nothing is written
      */
     public <T> Versioned<T> fencedUpdate(Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
-        return runtime(topic).calls().fencedUpdate(fence, token, update);
+        return runtime(topic).calls().fencedUpdate(tokenOf(fence, token), update);
     }
 
-    /** The asynchronous form of {@link #fencedUpdate}. */
+    /**
+     * Performs a {@linkplain #fencedUpdate(Topic, String, Version, UnaryOperator) fenced update} that checks all tokens of
+     * the fence, such as {@code grant.fence()}.
+     *
+     * @since 0.3.0
+     */
+    public <T> Versioned<T> fencedUpdate(Topic<T> topic, Fence fence, UnaryOperator<T> update) {
+        return runtime(topic).calls().fencedUpdate(tokensOf(fence), update);
+    }
+
+    /**
+     * The asynchronous form of {@link #fencedUpdate(Topic, Fence, UnaryOperator)}.
+     *
+     * @since 0.3.0
+     */
+    public <T> CompletableFuture<Versioned<T>> fencedUpdateAsync(Topic<T> topic, Fence fence, UnaryOperator<T> update) {
+        return runtime(topic).calls().fencedUpdateAsync(tokensOf(fence), update);
+    }
+
+    /** The asynchronous form of {@link #fencedUpdate(Topic, String, Version, UnaryOperator)}. */
     public <T> CompletableFuture<Versioned<T>> fencedUpdateAsync(
             Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
-        return runtime(topic).calls().fencedUpdateAsync(fence, token, update);
+        return runtime(topic).calls().fencedUpdateAsync(tokenOf(fence, token), update);
     }
 
     /**
@@ -147,22 +170,22 @@ public final class SyncService implements AutoCloseable {
      * @throws NullPointerException if the state is null; use {@link #delete(Class)} instead
      */
     public <T> Versioned<T> send(Class<T> type, T state) {
-        return runtime(type).calls().put(STATE, state, LeaseRule.none());
+        return runtime(type).calls().put(STATE, state, LeaseChoice.NONE);
     }
 
     /** Overwrites the state of an explicit topic, as {@link #send(Class, Object)} does. */
     public <T> Versioned<T> send(Topic<T> topic, T state) {
-        return runtime(topic).calls().put(STATE, state, LeaseRule.none());
+        return runtime(topic).calls().put(STATE, state, LeaseChoice.NONE);
     }
 
     /** The asynchronous form of {@link #send(Class, Object)}. */
     public <T> CompletableFuture<Versioned<T>> sendAsync(Class<T> type, T state) {
-        return runtime(type).calls().putAsync(STATE, state, LeaseRule.none());
+        return runtime(type).calls().putAsync(STATE, state, LeaseChoice.NONE);
     }
 
     /** The asynchronous form of {@link #send(Topic, Object)}. */
     public <T> CompletableFuture<Versioned<T>> sendAsync(Topic<T> topic, T state) {
-        return runtime(topic).calls().putAsync(STATE, state, LeaseRule.none());
+        return runtime(topic).calls().putAsync(STATE, state, LeaseChoice.NONE);
     }
 
     /**
@@ -194,22 +217,22 @@ public final class SyncService implements AutoCloseable {
      * matches a state that was never written, was deleted or has expired. An equal value is written too.
      */
     public <T> CasResult<T> compareAndSet(Class<T> type, Version expected, T state) {
-        return runtime(type).calls().compareAndSet(STATE, expected, state);
+        return runtime(type).calls().compareAndSet(STATE, expected, state, LeaseChoice.KEEP);
     }
 
     /** Conditionally writes the state of an explicit topic, as {@link #compareAndSet(Class, Version, Object)} does. */
     public <T> CasResult<T> compareAndSet(Topic<T> topic, Version expected, T state) {
-        return runtime(topic).calls().compareAndSet(STATE, expected, state);
+        return runtime(topic).calls().compareAndSet(STATE, expected, state, LeaseChoice.KEEP);
     }
 
     /** The asynchronous form of {@link #compareAndSet(Class, Version, Object)}. */
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Class<T> type, Version expected, T state) {
-        return runtime(type).calls().compareAndSetAsync(STATE, expected, state);
+        return runtime(type).calls().compareAndSetAsync(STATE, expected, state, LeaseChoice.KEEP);
     }
 
     /** The asynchronous form of {@link #compareAndSet(Topic, Version, Object)}. */
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Topic<T> topic, Version expected, T state) {
-        return runtime(topic).calls().compareAndSetAsync(STATE, expected, state);
+        return runtime(topic).calls().compareAndSetAsync(STATE, expected, state, LeaseChoice.KEEP);
     }
 
     /** Deletes the state and returns whether it existed. */
@@ -233,8 +256,8 @@ public final class SyncService implements AutoCloseable {
     }
 
     /**
-     * Opens a handle to a live view of the state, and returns immediately. Until the store is reachable, the handle
-     * holds the initial value and reports {@link FeedStatus.Resyncing}. The caller closes the handle.
+     * Opens a handle to a live view of the state, and returns immediately. The first {@linkplain
+     * DistributedSync#get read} waits until the view has loaded. The caller closes the handle.
      *
      * @throws IllegalArgumentException if the topic {@linkplain Topic#withKeysOnlyLog logs keys only}
      */
@@ -363,6 +386,16 @@ public final class SyncService implements AutoCloseable {
                     + runtime.topic() + ", now " + topic);
         }
         return (TopicRuntime<T>) runtime;
+    }
+
+    private static Map<String, Version> tokenOf(String fence, Version token) {
+        return Map.of(Objects.requireNonNull(fence, "fence"), Objects.requireNonNull(token, "token"));
+    }
+
+    private static Map<String, Version> tokensOf(Fence fence) {
+        Map<String, Version> tokens = new TreeMap<>();
+        fence.tokens().forEach((name, token) -> tokens.put(name, token.version()));
+        return tokens;
     }
 
     private <T> Topic<T> withDefaults(Topic<T> topic) {

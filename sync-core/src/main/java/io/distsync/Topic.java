@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Describes one synchronised state or collection: its name, its value type and its storage options. A topic is the unit
  * of ordering and atomicity. Instances are immutable, and the {@code with} methods return copies.
  *
- * <p>Values must be immutable too, because the library passes the same object to all readers without copying it.
+ * <p>Values may be mutable. The service copies them, so only a write changes the stored state.
  *
  * @param <T> the type of the state, or of the values of a map
  */

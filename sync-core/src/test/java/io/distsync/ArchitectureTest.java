@@ -55,6 +55,7 @@ class ArchitectureTest {
     private static final String KAFKA = "io.distsync.backend.kafka..";
     private static final String VERSION = "io.distsync.version..";
     private static final String TEXT = "io.distsync.internal.text..";
+    private static final String VALUE = "io.distsync.internal.value..";
     private static final String ERROR = "io.distsync.error..";
     private static final String TIME = "io.distsync.time..";
     private static final String CONCURRENT = "io.distsync.internal.concurrent..";
@@ -72,7 +73,7 @@ class ArchitectureTest {
     /** Every package that belongs to no other layer is a recipe, so that the rules apply to a new recipe at once. */
     private static final DescribedPredicate<JavaClass> RECIPES = LIBRARY.and(resideOutsideOfPackages(ENGINE))
             .and(resideOutsideOfPackages(ROOT, "io.distsync..codec..", "io.distsync..backend.."))
-            .and(resideOutsideOfPackages(VERSION, TEXT, ERROR, TIME, CONCURRENT, LOG, MESSAGE, LOGGING))
+            .and(resideOutsideOfPackages(VERSION, TEXT, VALUE, ERROR, TIME, CONCURRENT, LOG, MESSAGE, LOGGING))
             .as("reside in a recipe");
 
     /**
@@ -142,7 +143,7 @@ class ArchitectureTest {
             .resideInAPackage(SPI)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ERROR, VERSION, TEXT, TIME, SPI)
+            .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ERROR, VERSION, TEXT, VALUE, TIME, SPI)
             .allowEmptyShould(true)
             .because("authors of backends must not inherit the service, the recipes or a client library");
 
@@ -194,6 +195,14 @@ class ArchitectureTest {
                     LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackages(LOG, MESSAGE)))
             .allowEmptyShould(true)
             .because("everything imports versions, so a dependency would create a cycle");
+
+    @ArchTest
+    static final ArchRule valueInspectionIsALeaf = noClasses()
+            .that()
+            .resideInAPackage(VALUE)
+            .should()
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(VALUE)))
+            .because("the SPI, the codec and the recipes all use this package");
 
     @ArchTest
     static final ArchRule timeIsALeaf = noClasses()

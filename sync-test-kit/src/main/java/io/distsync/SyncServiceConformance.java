@@ -165,6 +165,24 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Mutable values")
+    class Isolation extends IsolationConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Single entries")
+    class Entries extends EntryConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Tracing")
     class Tracing extends TracingConformance {
         @Override

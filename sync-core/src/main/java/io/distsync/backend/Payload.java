@@ -1,5 +1,7 @@
 package io.distsync.backend;
 
+import io.distsync.internal.value.EncodedValue;
+import io.distsync.internal.value.Mutability;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * A stored value in the form of an object, its encoded bytes, or both. The payload computes a missing form on first use
  * and caches it.
  *
- * <p>A payload is thread-safe. Two racing threads may both compute the missing form, with equal results. Objects are
- * never copied, so they must be immutable.
+ * <p>A payload is thread-safe. Two racing threads may both compute the missing form, with equal results. A
+ * payload caches a decoded object only if it is immutable, so each caller receives its own copy of any other value. An object
+ * that is passed to a factory method is never copied.
  */
 public final class Payload {
 
@@ -74,6 +77,9 @@ public final class Payload {
             return cached;
         }
         Object value = OBJECT.getAcquire(this);
+        if (value instanceof EncodedValue encoded) {
+            return encoded.bytes();
+        }
         byte[] encoded =
                 format == null ? String.valueOf(value).getBytes(StandardCharsets.US_ASCII) : format.encode(value);
         BYTES.setRelease(this, encoded);
@@ -94,11 +100,14 @@ public final class Payload {
     @SuppressWarnings("unchecked") // accepts() checks the type
     public <T> T value(PayloadFormat<T> targetFormat) {
         Object cached = OBJECT.getAcquire(this);
+        if (cached instanceof EncodedValue encoded) {
+            return targetFormat.decode(encoded.bytes());
+        }
         if (cached != null && targetFormat.accepts(cached)) {
             return (T) cached;
         }
         T decoded = targetFormat.decode(bytes());
-        if (cached == null) {
+        if (cached == null && Mutability.isImmutable(decoded)) {
             OBJECT.setRelease(this, decoded);
         }
         return decoded;

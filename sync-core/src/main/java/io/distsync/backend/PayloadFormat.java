@@ -16,7 +16,7 @@ public interface PayloadFormat<T> {
     byte[] encode(T value);
 
     /**
-     * Decodes a value.
+     * Decodes a value. A mutable result must share nothing with the array or with other results.
      *
      * @throws UndecodableStateException if the bytes are not a valid value of this topic
      */

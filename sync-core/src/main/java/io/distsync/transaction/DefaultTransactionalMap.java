@@ -43,6 +43,11 @@ record DefaultTransactionalMap<V>(RecipeMap<V> map, JoinedCalls calls) implement
     }
 
     @Override
+    public CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
+        return calls.call(map, Access.WRITE, joined -> joined.putIfAbsent(key, value, lease));
+    }
+
+    @Override
     public boolean remove(String key) {
         return calls.call(map, Access.WRITE, joined -> joined.remove(key));
     }

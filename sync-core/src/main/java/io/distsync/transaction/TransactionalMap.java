@@ -50,6 +50,22 @@ public interface TransactionalMap<V> {
     /** Writes the entry if it has exactly this version. {@link Version#ABSENT} requires an absent entry. */
     CasResult<V> compareAndSet(String key, Version expected, V value);
 
+    /**
+     * Creates the entry unless it exists.
+     *
+     * @since 0.3.0
+     */
+    default CasResult<V> putIfAbsent(String key, V value) {
+        return putIfAbsent(key, value, LeaseOptions.none());
+    }
+
+    /**
+     * Creates the entry with the lease options, unless it exists.
+     *
+     * @since 0.3.0
+     */
+    CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease);
+
     /** Removes the entry and returns whether it existed. */
     boolean remove(String key);
 

@@ -1,5 +1,6 @@
 package io.distsync.internal.codec;
 
+import io.distsync.internal.value.ApplicationFields;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -28,7 +28,7 @@ final class JsonForm<T> {
 
     private final BeanClasses beans = new BeanClasses();
     private final StoredProperties properties =
-            new StoredProperties((type, name) -> layout(beans.productOf(type)).derives(name));
+            new StoredProperties((type, name) -> layout(beans.productOf(type)).derives(name), beans::productOf);
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
     private final JsonMapper mapper;
     private final Json json;

@@ -2,9 +2,11 @@ package io.distsync.internal.codec;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.log.LogEvent;
+import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -13,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the JSON of one type, in whichever form a release has written it. */
@@ -99,12 +102,7 @@ final class JsonReader<T> {
     private StoredProperties.Differences differences(
             JsonForm<T> form, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
         return new StoredProperties.Differences(
-                () -> {
-                    T value = initial.get();
-                    return value == null ? MissingNode.getInstance() : Json.tree(form.write(value));
-                },
-                omissions,
-                replacesNull);
+                () -> Optional.<T>ofNullable(initial.get()).map(form::outline), omissions, replacesNull);
     }
 
     private Reading<T> accept(Attempt<T> attempt, byte[] bytes) {
@@ -187,7 +185,22 @@ final class JsonReader<T> {
                         .append(problem.getLocation().getColumnNr());
             }
         }
+        if (failure instanceof InvalidDefinitionException definition && definition.getType() != null) {
+            message.append(remedy(definition.getType().getRawClass()));
+        } else if (failure instanceof MismatchedInputException mismatch
+                && mismatch.getTargetType() != null
+                && mismatch.getOriginalMessage().contains("no delegate- or property-based Creator")) {
+            message.append(remedy(mismatch.getTargetType()));
+        }
         return new UndecodableStateException(message.toString());
+    }
+
+    private static String remedy(Class<?> type) {
+        return "; Jackson cannot create a " + type.getName()
+                + (Modifier.isAbstract(type.getModifiers())
+                        ? ": name its subtypes with @JsonTypeInfo and @JsonSubTypes"
+                        : ": make it a record, or add a no-argument constructor or a @JsonCreator. With Lombok, use @Jacksonized and @Builder. "
+                                + "With Kotlin, add tools.jackson.module:jackson-module-kotlin to the mapper");
     }
 
     /** Names the property that failed. Only names that a class declares appear, because other names are content. */

@@ -4,10 +4,12 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -33,9 +35,11 @@ final class StoredProperties {
 
     private final AtomicLong differences = new AtomicLong();
     private final BiPredicate<Class<?>, String> isDerived;
+    private final UnaryOperator<Class<?>> productOf;
 
     /** Creates a detector that does not count a property as unknown if a getter of the class computes it. */
-    StoredProperties(BiPredicate<Class<?>, String> isDerived) {
+    StoredProperties(BiPredicate<Class<?>, String> isDerived, UnaryOperator<Class<?>> productOf) {
+        this.productOf = productOf;
         this.isDerived = isDerived;
     }
 
@@ -57,17 +61,17 @@ final class StoredProperties {
 
         private final IdentityHashMap<Object, Set<String>> unknown = new IdentityHashMap<>();
         private int unknownCount;
-        private final Lazy<JsonNode> initial;
+        private final Lazy<Optional<Outline>> initial;
         private final Omissions omissions;
         private final boolean replacesNull;
         private @Nullable String ambiguous;
         private boolean supplying;
 
         /**
-         * @param initial supplies the initial value of the topic as JSON, or a missing node
+         * @param initial supplies the initial value of the topic as JSON, if there is one
          * @param replacesNull whether a missing collection or string without an initial value is empty
          */
-        Differences(Supplier<JsonNode> initial, Omissions omissions, boolean replacesNull) {
+        Differences(Supplier<Optional<Outline>> initial, Omissions omissions, boolean replacesNull) {
             this.initial = new Lazy<>(initial);
             this.omissions = omissions;
             this.replacesNull = replacesNull;
@@ -91,12 +95,16 @@ final class StoredProperties {
             return unknown.getOrDefault(bean, Set.of());
         }
 
-        private @Nullable Object missing(DeserializationContext context, SettableBeanProperty property) {
+        private @Nullable Object missing(
+                DeserializationContext context, Class<?> owner, SettableBeanProperty property) {
             if (supplying) {
                 return null; // the initial value lacks the property, too
             }
-            JsonNode object = find(initial.get(), context.getParser().streamReadContext());
-            JsonNode value = object == null ? null : object.get(property.getName());
+            JsonNode value = initial.get()
+                    .map(outline -> find(outline.root(), context.getParser().streamReadContext()))
+                    .filter(object -> object.type() == owner)
+                    .map(object -> object.json().get(property.getName()))
+                    .orElse(null);
             JavaType type = property.getType();
             Omissions.Meaning meaning = omissions.ofMissing(type);
             boolean hasInitial = value != null && !value.isNull();
@@ -123,13 +131,13 @@ final class StoredProperties {
         }
 
         /** Returns the node at the same path in the initial value, or null inside an array. */
-        private static @Nullable JsonNode find(JsonNode root, TokenStreamContext place) {
+        private static Outline.@Nullable Part find(Outline.Part root, TokenStreamContext place) {
             TokenStreamContext parent = place.getParent();
             if (parent == null) {
                 return root;
             }
-            JsonNode object = place.inObject() ? find(root, parent) : null;
-            return object == null ? null : object.get(place.currentName());
+            Outline.Part object = place.inObject() ? find(root, parent) : null;
+            return object == null ? null : object.children().get(place.currentName());
         }
     }
 
@@ -212,7 +220,9 @@ final class StoredProperties {
                 if (!values.hasParameter(property) && !omittedOnPurpose.contains(property.getName())) {
                     differences.incrementAndGet();
                     Differences recorded = recorded(context);
-                    Object value = recorded == null ? null : recorded.missing(context, property);
+                    Object value = recorded == null
+                            ? null
+                            : recorded.missing(context, productOf.apply(getValueClass()), property);
                     if (value != null) {
                         values.assignParameter(property, value);
                     }

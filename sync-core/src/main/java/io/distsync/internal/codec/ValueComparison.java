@@ -1,5 +1,6 @@
 package io.distsync.internal.codec;
 
+import io.distsync.internal.value.ApplicationFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URL;

@@ -6,6 +6,7 @@ import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.log.LogEvent;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,19 +31,17 @@ public final class SharedFormats {
         this.strict = strict;
     }
 
-    /** Returns the format of the type. The first call warns if the type has setters. */
+    /** Returns the format of the type. */
     @SuppressWarnings("unchecked") // each type maps to a format of that type
     public <T> Shared<T> format(Type type) {
-        return (Shared<T>) formats.computeIfAbsent(type, each -> {
-            Setters.warnIfPresent(each);
-            return new Shared<>(codec.format(each));
-        });
+        return (Shared<T>) formats.computeIfAbsent(type, each -> new Shared<>(codec.format(each)));
     }
 
     /** The format of one type. */
     public final class Shared<T> implements PayloadFormat<T>, ExactFormat.Wrapper<T> {
 
         private final PayloadFormat<T> format;
+        private final AtomicBoolean hasReportedSharing = new AtomicBoolean();
         private volatile boolean isChecked;
 
         private Shared(PayloadFormat<T> format) {
@@ -70,6 +69,19 @@ public final class SharedFormats {
                         .log("Topic '{}' works in local mode only: {}", topic, e.getMessage());
             }
             isChecked = !strict;
+        }
+
+        /** Logs the first mutable value of the type that local mode cannot copy. */
+        void reportSharing(String topic, @Nullable String reason) {
+            if (!hasReportedSharing.getAndSet(true)) {
+                LogEvent.TYPE_MUTABLE
+                        .on(log)
+                        .log(
+                                "Topic '{}' has a mutable value that cannot be copied without loss, so all callers share one object. "
+                                        + "A change to it is visible immediately, even if its update fails. Make the value immutable or storable: {}",
+                                topic,
+                                reason);
+            }
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.distsync.internal.context;
 
-import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.Topic;
@@ -14,7 +13,10 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.AbsentStateException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.RoundTrips;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.value.EncodedValue;
+import io.distsync.internal.value.Mutability;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between one topic's stored payloads and the values that applications see. Adds the topic's name to errors.
+ *
+ * <p>A payload keeps the application's object only if it is immutable. It keeps any other value as bytes, from which each caller
+ * decodes a private copy. The exception is a value that local mode cannot encode without loss.
  *
  * @param givenName the topic's name for messages and meters
  * @param initial creates the topic's initial value, or returns {@code null} if the topic declares none
@@ -56,7 +61,7 @@ public record TopicFormat<T>(
     }
 
     /**
-     * Returns the payload of a value. Encodes the value immediately if the backend stores bytes.
+     * Returns the payload of a value. Encodes the value immediately if it is mutable or the backend stores bytes.
      *
      * @param replaced the payload that an update replaces, or {@code null} if the value does not depend on a stored
      *     value
@@ -64,36 +69,58 @@ public record TopicFormat<T>(
      * @throws io.distsync.error.NotAppliedException if the update would remove properties that the type does not know
      */
     public Payload payload(T value, @Nullable Payload replaced) {
+        boolean isImmutable = Mutability.isImmutable(value);
         if (!limits.serializes()) {
             values.check(givenName, value);
+            return isImmutable ? Payload.of(value, this) : localPayload(value);
+        }
+        byte[] bytes = isImmutable ? values.encode(value) : RoundTrips.encodeReadably(values.wrapped(), value);
+        if (replaced != null && values.dependsOnStored()) {
+            bytes = values.encodeUpdate(value, replaced.bytes());
+        }
+        if (bytes.length > limits.maxPayloadBytes()) {
+            throw new IllegalArgumentException("a value of topic '" + givenName + "' has " + bytes.length
+                    + " bytes, but a commit may have at most " + limits.maxPayloadBytes() + " (sync.max-payload-size)");
+        }
+        return isImmutable ? Payload.of(value, bytes) : Payload.ofBytes(bytes);
+    }
+
+    @SuppressWarnings("unchecked") // a payload never passes an EncodedValue to its format
+    private Payload localPayload(T value) {
+        try {
+            return Payload.of((T) new EncodedValue(RoundTrips.encodeWithoutLoss(values.wrapped(), value)), this);
+        } catch (IllegalArgumentException e) {
+            values.reportSharing(givenName, e.getMessage());
             return Payload.of(value, this);
         }
-        Payload payload = replaced != null && values.dependsOnStored()
-                ? Payload.of(value, values.encodeUpdate(value, replaced.bytes()))
-                : Payload.of(value, this);
-        if (payload.bytes().length > limits.maxPayloadBytes()) {
-            throw new IllegalArgumentException("a value of topic '" + givenName + "' has " + payload.bytes().length
-                    + " bytes, but a commit may have at most " + limits.maxPayloadBytes()
-                    + " (sync.max-payload-size)");
-        }
-        return payload;
     }
 
-    /** Returns the {@link #payload} of a value that replaces one which this node may not have decoded. */
-    public Payload replacement(T value, @Nullable Payload replaced) {
+    /** Returns the value as another node would decode it, or the value itself if it cannot be stored as bytes. */
+    public T decodedCopy(T value) {
         try {
-            if (replaced != null && limits.serializes()) {
-                var unused = replaced.value(this); // The format notices unknown properties when it decodes.
-            }
-        } catch (UndecodableStateException e) {
-            return payload(value, null);
+            return decode(limits.serializes() ? encode(value) : RoundTrips.encodeWithoutLoss(values.wrapped(), value));
+        } catch (RuntimeException e) {
+            return value; // A write of such a value reports the reason.
         }
-        return payload(value, replaced);
     }
 
-    /** Returns the {@link #payload} of an update's result, or {@code null} if the update left the value equal. */
-    public @Nullable Payload payloadIfChanged(T before, T after, @Nullable Payload replaced) {
-        return after == before || after.equals(before) ? null : payload(after, replaced);
+    /** Returns an initial value that the caller may change, even if the topic's supplier returns a constant. */
+    public @Nullable T initialValue() {
+        T value = initial.get();
+        return value == null || Mutability.isImmutable(value) ? value : decodedCopy(value);
+    }
+
+    /** Adds the unknown properties of a stored value, which this node may not have decoded, to its replacement. */
+    public Payload replacement(Payload value, @Nullable Payload replaced) {
+        if (replaced == null || !limits.serializes()) {
+            return value;
+        }
+        try {
+            var unused = replaced.value(this); // The format notices unknown properties when it decodes.
+        } catch (UndecodableStateException e) {
+            return value;
+        }
+        return values.dependsOnStored() ? payload(value.value(this), replaced) : value;
     }
 
     /**
@@ -131,7 +158,7 @@ public record TopicFormat<T>(
         if (payload != null) {
             return payload.value(this);
         }
-        T value = initial.get();
+        T value = initialValue();
         if (value == null) {
             throw new AbsentStateException("topic '" + givenName + "' has no state"
                     + (key.isEmpty() ? "" : " under '" + Text.quote(key) + "'")
@@ -143,7 +170,7 @@ public record TopicFormat<T>(
     /** Returns the state of an entry that has been absent since the given version. */
     @SuppressWarnings("NullAway") // the value of an absent entry may be null
     public Versioned<T> absent(Version version) {
-        return new Versioned<>(initial.get(), version, false);
+        return new Versioned<>(initialValue(), version, false);
     }
 
     /** Decodes a stored entry. */
@@ -158,11 +185,6 @@ public record TopicFormat<T>(
         return change.isTombstone()
                 ? absent(change.version())
                 : new Versioned<>(payload == null ? null : payload.value(this), change.version(), true);
-    }
-
-    /** Decodes a change of a map. */
-    public MapChange<T> change(Change change) {
-        return new MapChange<>(change.key(), versioned(change), change.previous(), change.cause());
     }
 
     /** Decodes all entries of a page. */

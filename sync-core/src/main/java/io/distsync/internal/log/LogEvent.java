@@ -32,10 +32,7 @@ public enum LogEvent implements DocumentedLogEvent {
             Level.WARN,
             "a read could not wait for the first load of its view; the line gives the reason"),
     VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
-    TYPE_MUTABLE(
-            "sync.type.mutable",
-            Level.WARN,
-            "a state type has setters; mutating the object does not write it to the store"),
+    TYPE_MUTABLE("sync.type.mutable", Level.WARN, "local mode cannot copy a mutable value, so all callers share it"),
     TYPE_NOT_STORABLE(
             "sync.type.not_storable",
             Level.WARN,
@@ -44,6 +41,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.type.ambiguous_property",
             Level.WARN,
             "a stored value lacks a property that is either new or was omitted by the mapper's default inclusion"),
+    LISTENER_MISSED_CHANGES(
+            "sync.listener.missed_changes",
+            Level.WARN,
+            "a listener of `Scope.log()` was reset, and does not implement `onReset`"),
     LISTENER_FAILED("sync.listener.failed", Level.ERROR, "a listener threw"),
     LISTENER_ERROR_CALLBACK_FAILED("sync.listener.error_callback_failed", Level.ERROR, "its `onError` threw, too"),
     LISTENER_OUTLASTED_CLOSE(

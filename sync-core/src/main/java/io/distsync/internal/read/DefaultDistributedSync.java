@@ -34,6 +34,9 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private final LazySet<SerialTask> tasks = new LazySet<>();
     private volatile @Nullable Instant closedAt;
 
+    /** The version at the time of opening, if the view was still loading then. The first read clears it. */
+    private volatile @Nullable Version versionBeforeLoad;
+
     DefaultDistributedSync(
             TopicFormat<T> format, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
         this.format = format;
@@ -41,7 +44,9 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         this.contents = replica.contents();
         this.context = context;
         this.onClose = onClose;
+        boolean isLoaded = replica.firstLoad().isLoaded();
         this.reported = new AtomicReference<>(replica.current().version());
+        this.versionBeforeLoad = isLoaded ? null : reported.get();
     }
 
     @Override
@@ -51,12 +56,23 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public T get() {
-        return contents.single().value();
+        return versioned().value();
     }
 
     @Override
     public Versioned<T> versioned() {
-        return contents.single();
+        replica.firstLoad().await();
+        startAtLoadedState();
+        return contents.single().read();
+    }
+
+    /** The first load is no change for a caller that has never seen the view without it. */
+    private void startAtLoadedState() {
+        Version before = versionBeforeLoad;
+        if (before != null) {
+            versionBeforeLoad = null;
+            reported.compareAndSet(before, Objects.requireNonNullElse(replica.loadedVersion(), before));
+        }
     }
 
     @Override
@@ -112,7 +128,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     /** Returns a future that completes when the view is current. */
     CompletableFuture<Void> whenCurrent() {
-        return replica.whenCurrent();
+        return replica.whenCurrent().thenRun(this::startAtLoadedState);
     }
 
     private Subscription register(SerialTask task) {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,17 +36,26 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
 
     @Override
     public Optional<Versioned<V>> get(String key) {
-        return Optional.ofNullable(replica.entry(key));
+        replica.firstLoad().await();
+        return Optional.ofNullable(replica.entry(key)).map(ViewValue::read);
     }
 
     @Override
     public Map<String, Versioned<V>> entries() {
-        return replica.entries();
+        replica.firstLoad().await();
+        Map<String, Versioned<V>> entries = new TreeMap<>();
+        replica.entries().forEach((key, value) -> entries.put(key, value.read()));
+        return entries;
     }
 
     @Override
     public Version version() {
+        replica.firstLoad().await();
         return replica.position();
+    }
+
+    CompletableFuture<MapReplica<V>> whenLoaded() {
+        return replica.firstLoad().whenLoaded(this);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.distsync.internal.read;
 
 import io.distsync.Delivery;
 import io.distsync.SyncListenerCallbacks;
-import io.distsync.Versioned;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
 import java.util.Map;
@@ -22,7 +21,7 @@ final class EveryListener<T> extends ListenerTask {
     private final Broadcast.Cursor<Object> cursor;
 
     // Accessed only by step().
-    private @Nullable Versioned<T> initialState;
+    private @Nullable ViewValue<T> initialState;
     private Version lastDelivered;
 
     EveryListener(
@@ -43,7 +42,7 @@ final class EveryListener<T> extends ListenerTask {
     @Override
     @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     boolean step() {
-        Versioned<T> initial = initialState;
+        ViewValue<T> initial = initialState;
         if (initial != null) {
             initialState = null;
             deliverState(initial, Map.of());
@@ -54,30 +53,30 @@ final class EveryListener<T> extends ListenerTask {
         }
         Object item = cursor.next();
         if (item == null) {
-            Versioned<T> current = hub.skipStates(cursor);
+            ViewValue<T> current = hub.skipStates(cursor);
             reset(current.version(), current, ResetCause.OVERFLOW);
-        } else if (item instanceof Versioned<?> versioned) {
-            deliverState((Versioned<T>) versioned, Map.of());
+        } else if (item instanceof ViewValue<?> value) {
+            deliverState((ViewValue<T>) value, Map.of());
         } else if (item instanceof ListenerHub.Traced<?> traced) {
-            deliverState((Versioned<T>) traced.state(), traced.headers());
+            deliverState((ViewValue<T>) traced.state(), traced.headers());
         } else if (item instanceof ListenerHub.Reset<?> reset) {
-            reset(reset.to(), (Versioned<T>) reset.state(), ResetCause.HISTORY_GONE);
+            reset(reset.to(), (ViewValue<T>) reset.state(), ResetCause.HISTORY_GONE);
         } else {
             report(((ListenerHub.Failure) item).reason());
         }
         return true;
     }
 
-    private void deliverState(Versioned<T> state, Map<String, String> headers) {
+    private void deliverState(ViewValue<T> state, Map<String, String> headers) {
         lastDelivered = state.version();
-        deliver(headers, () -> callbacks.onChange(state));
+        deliver(headers, () -> callbacks.onChange(state.read()));
     }
 
-    private void reset(Version to, Versioned<T> current, ResetCause cause) {
+    private void reset(Version to, ViewValue<T> current, ResetCause cause) {
         Version from = lastDelivered;
         lastDelivered = current.version();
         recordReset(from, to, cause);
-        deliver(Map.of(), () -> callbacks.onReset(from, to, current));
+        deliver(Map.of(), () -> callbacks.onReset(from, to, current.read()));
     }
 
     @Override

@@ -48,7 +48,7 @@ final class LatestListener<T> extends ListenerTask {
             return false;
         }
         lastDelivered = latest.state().version();
-        deliver(latest.headers(), () -> callbacks.onChange(latest.state()));
+        deliver(latest.headers(), () -> callbacks.onChange(latest.state().read()));
         return true;
     }
 

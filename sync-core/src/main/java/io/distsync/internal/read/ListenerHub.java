@@ -1,11 +1,10 @@
 package io.distsync.internal.read;
 
-import io.distsync.MapEntry;
 import io.distsync.MapListener;
-import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.Scope;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,30 +33,30 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
      */
 
     /** The start of a new listener: the delivered state, and a cursor directly after that state. */
-    record Start<T>(Versioned<T> state, Broadcast.Cursor<Object> cursor) {}
+    record Start<T>(ViewValue<T> state, Broadcast.Cursor<Object> cursor) {}
 
     /** The delivered state and the most recent decoding failure. */
     record Latest<T>(
-            Versioned<T> state,
+            ViewValue<T> state,
             Map<String, String> headers,
             @Nullable Throwable failure,
             long failures) {}
 
     /** A state with the tracing headers of its change. */
-    record Traced<T>(Versioned<T> state, Map<String, String> headers) {}
+    record Traced<T>(ViewValue<T> state, Map<String, String> headers) {}
 
     /** A change of the single state that could not be decoded. */
     record Failure(Throwable reason) {}
 
     /** The state after a reset of the replica. */
-    record Reset<T>(Version to, Versioned<T> state) {}
+    record Reset<T>(Version to, ViewValue<T> state) {}
 
     private final Object lock;
     private final ReplicaState<T> state;
     private final TopicFormat<T> format;
     private final ServiceContext context;
 
-    /** Holds {@link Versioned} without a wrapper, to save an allocation, as well as Traced, Failure and Reset. */
+    /** Holds {@link ViewValue} without a wrapper, to save an allocation, as well as Traced, Failure and Reset. */
     private final Broadcast<Object> states;
 
     private final Broadcast<MapItem<T>> commits;
@@ -103,9 +103,10 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
         synchronized (lock) {
             Broadcast.Cursor<MapItem<T>> cursor = commits.cursor();
             MapListenerTask<T> task = new MapListenerTask<>(
-                    format.givenName(),
+                    format,
+                    Scope.entries(),
                     listener,
-                    List.of(snapshot()),
+                    state.hasSnapshot() ? List.of(snapshot()) : List.of(),
                     cursor,
                     Version.ABSENT,
                     this::skipCommits,
@@ -130,7 +131,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
     }
 
     /** Moves a cursor to the end after an overflow, and returns the state at that point. */
-    Versioned<T> skipStates(Broadcast.Cursor<Object> cursor) {
+    ViewValue<T> skipStates(Broadcast.Cursor<Object> cursor) {
         synchronized (lock) {
             cursor.skip();
             return state.delivered();
@@ -147,9 +148,9 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
     private MapItem.Snapshot<T> snapshot() {
         MapItem.Snapshot<T> snapshot = cachedSnapshot == null ? null : cachedSnapshot.get();
         if (snapshot == null) {
-            List<MapEntry<T>> entries = new ArrayList<>();
-            state.contents().copy().forEach((key, versioned) -> entries.add(new MapEntry<>(key, versioned, null)));
-            snapshot = new MapItem.Snapshot<>(entries, state.position());
+            List<MapItem.Stored<T>> entries = new ArrayList<>();
+            state.contents().copy().forEach((key, value) -> entries.add(new MapItem.Stored<>(key, value, null)));
+            snapshot = new MapItem.Snapshot<>(entries, Set.of(), state.position());
             cachedSnapshot = new WeakReference<>(snapshot);
         }
         return snapshot;
@@ -158,7 +159,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
     // Called by the replica, with the lock held.
 
     @Override
-    public void onStateChange(Versioned<T> next, Map<String, String> headers) {
+    public void onStateChange(ViewValue<T> next, Map<String, String> headers) {
         boolean traced = !headers.isEmpty() && context.tracing().isEnabled();
         states.append(traced ? new Traced<>(next, headers) : next);
     }
@@ -199,7 +200,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
             if (!snapshot.errors().isEmpty()) {
                 commits.append(new MapItem.Failed<>(snapshot.errors()));
             }
-            commits.publish(new MapItem.Snapshot<>(visibleEntries(snapshot.entries()), state.position()));
+            commits.publish(new MapItem.Snapshot<>(visibleEntries(snapshot.entries()), Set.of(), state.position()));
         }
     }
 
@@ -216,12 +217,12 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
         cachedSnapshot = null;
     }
 
-    private List<MapEntry<T>> visibleEntries(Collection<Entry> stored) {
-        List<MapEntry<T>> entries = new ArrayList<>(stored.size());
+    private List<MapItem.Stored<T>> visibleEntries(Collection<Entry> stored) {
+        List<MapItem.Stored<T>> entries = new ArrayList<>(stored.size());
         for (Entry entry : stored) {
-            Versioned<T> versioned = state.contents().entry(entry.key());
-            if (versioned != null) {
-                entries.add(new MapEntry<>(entry.key(), versioned, entry.leaseId()));
+            ViewValue<T> value = state.contents().entry(entry.key());
+            if (value != null) {
+                entries.add(new MapItem.Stored<>(entry.key(), value, entry.leaseId()));
             }
         }
         return entries;

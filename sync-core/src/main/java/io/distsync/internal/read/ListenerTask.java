@@ -86,6 +86,19 @@ abstract class ListenerTask extends SerialTask {
         metrics.reset(topic);
     }
 
+    final void reportMissedChanges(Version from, Version to, ResetCause cause) {
+        LogEvent.LISTENER_MISSED_CHANGES
+                .on(log)
+                .log(
+                        "Topic '{}': listener {} has missed the changes after {} up to {} because {}. Implement "
+                                + "MapListener.onReset, or follow Scope.entries() to receive the current entries",
+                        topic,
+                        name,
+                        from,
+                        to,
+                        cause.description());
+    }
+
     final SyncStatus.ListenerStatus status() {
         return new SyncStatus.ListenerStatus(name, delivery(), lag(), delivered, failed, resets);
     }

@@ -1,6 +1,5 @@
 package io.distsync.internal.read;
 
-import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.SyncStatus;
 import io.distsync.backend.Change;
@@ -16,8 +15,10 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.context.UndecodableValues;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,9 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     private final Consumer<AutoCloseable> onClose;
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
-    private List<MapEntry<V>> snapshotEntries = new ArrayList<>();
+    private List<MapItem.Stored<V>> snapshotEntries = new ArrayList<>();
     private List<Throwable> snapshotErrors = new ArrayList<>(0);
+    private Set<String> undecodableKeys = new HashSet<>(0);
     private @Nullable Version snapshotHead;
     private final Scope scope;
     private Version position;
@@ -61,7 +63,8 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         this.items = new Broadcast<>(context.settings().listenerBuffer());
         Broadcast.Cursor<MapItem<V>> cursor = items.cursor();
         this.task = new MapListenerTask<>(
-                format.givenName(),
+                format,
+                scope,
                 Objects.requireNonNull(listener, "listener"),
                 List.of(),
                 cursor,
@@ -113,8 +116,10 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         }
         for (Entry entry : page.entries()) {
             try {
-                snapshotEntries.add(new MapEntry<>(entry.key(), format.versioned(entry), entry.leaseId()));
+                snapshotEntries.add(new MapItem.Stored<>(
+                        entry.key(), ViewValue.of(format, entry.payload(), entry.version()), entry.leaseId()));
             } catch (UndecodableStateException e) {
+                undecodableKeys.add(entry.key());
                 MapItem.Failed.add(snapshotErrors, report(entry.key(), entry.version(), e));
             }
         }
@@ -125,12 +130,13 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         if (!snapshotErrors.isEmpty()) {
             items.append(new MapItem.Failed<>(snapshotErrors));
         }
-        items.publish(new MapItem.Snapshot<>(snapshotEntries, position));
+        items.publish(new MapItem.Snapshot<>(snapshotEntries, undecodableKeys, position));
         clearSnapshot();
     }
 
     private void clearSnapshot() {
         snapshotHead = null;
+        undecodableKeys = new HashSet<>(0);
         snapshotEntries = new ArrayList<>();
         snapshotErrors = new ArrayList<>(0);
     }

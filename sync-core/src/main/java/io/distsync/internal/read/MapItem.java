@@ -12,15 +12,35 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** An event for a {@link MapListener}. */
 sealed interface MapItem<V> {
 
-    record Snapshot<V>(List<MapEntry<V>> entries, Version head) implements MapItem<V> {}
+    /** An entry of a snapshot. */
+    record Stored<V>(
+            String key, ViewValue<V> value, @Nullable String leaseId) {
+
+        MapEntry<V> read() {
+            return new MapEntry<>(key, value.read(), leaseId);
+        }
+    }
+
+    /** A change of one entry. */
+    record Changed<V>(String key, ViewValue<V> value, Version previous, Change.Cause cause) {
+
+        MapChange<V> read() {
+            return new MapChange<>(key, value.read(), previous, cause);
+        }
+    }
+
+    /** The entries in scope, and the keys of those that exist but are missing from the list. */
+    record Snapshot<V>(List<Stored<V>> entries, Set<String> undecodableKeys, Version head) implements MapItem<V> {}
 
     /** The changes of one commit, with the first non-empty headers among them. */
-    record Changes<V>(List<MapChange<V>> changes, Map<String, String> headers) implements MapItem<V> {
+    record Changes<V>(List<Changed<V>> changes, Map<String, String> headers) implements MapItem<V> {
 
         /**
          * Decodes a commit and appends it to a stream. Decoding failures precede the decoded changes.
@@ -32,11 +52,12 @@ sealed interface MapItem<V> {
                 TopicFormat<V> format,
                 List<Change> changes,
                 BiConsumer<Change, UndecodableStateException> skipped) {
-            List<MapChange<V>> decoded = new ArrayList<>(changes.size());
+            List<Changed<V>> decoded = new ArrayList<>(changes.size());
             List<Throwable> failures = new ArrayList<>(0);
             for (Change change : changes) {
                 try {
-                    decoded.add(format.change(change));
+                    decoded.add(new Changed<>(
+                            change.key(), ViewValue.of(format, change), change.previous(), change.cause()));
                 } catch (UndecodableStateException e) {
                     skipped.accept(change, e);
                     failures.add(TopicFormat.at(change.version(), e));

@@ -1,7 +1,6 @@
 package io.distsync.internal.read;
 
 import io.distsync.FeedStatus;
-import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
@@ -10,6 +9,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The live local copy of a topic, shared by all handles of one node. A replica owns the subscription and the lock. It
+ * The live local copy of a topic or of one entry, shared by all handles of one node. A replica owns the subscription and the lock. It
  * applies each event to the {@link ReplicaState}, publishes the result through the {@link ListenerHub}, and updates the
  * {@link ViewStatus}.
  *
@@ -47,6 +48,7 @@ final class Replica<T> implements ChangeListener, LocalView {
     private final ViewContents<T> contents;
     private final ListenerHub<T> listeners;
     private final ViewStatus status;
+    private final FirstLoad firstLoad;
 
     @SuppressWarnings("UnusedVariable") // only prevents garbage collection
     private final Object keptReachable;
@@ -56,6 +58,8 @@ final class Replica<T> implements ChangeListener, LocalView {
 
     private @Nullable Subscription subscription;
     private int handles;
+    private boolean isLoading = true;
+    private boolean wroteWhileLoading;
     private boolean closed;
 
     /** @param keptReachable an object that must stay reachable while this replica is subscribed */
@@ -67,6 +71,7 @@ final class Replica<T> implements ChangeListener, LocalView {
         this.contents = state.contents();
         this.listeners = new ListenerHub<>(this, state, format, context);
         this.status = new ViewStatus(context);
+        this.firstLoad = new FirstLoad(context, "topic", format.givenName());
     }
 
     /** Shows the single state from the pipeline's cache until the first snapshot arrives. */
@@ -77,9 +82,12 @@ final class Replica<T> implements ChangeListener, LocalView {
         }
     }
 
-    /** Subscribes to the topic without waiting for the snapshot. */
-    void start() {
-        Subscription started = context.backend().follow(format.topic().name(), Version.ABSENT, Scope.entries(), this);
+    /** Subscribes to one entry, or to the whole topic for the empty key, without waiting for the snapshot. */
+    void start(String key) {
+        String topic = format.topic().name();
+        Subscription started = key.isEmpty()
+                ? context.backend().follow(topic, Version.ABSENT, Scope.entries(), this)
+                : context.backend().follow(topic, Version.ABSENT, Scope.keys(Set.of(key)), new EntryFeed(this));
         boolean alreadyClosed;
         synchronized (this) {
             subscription = started;
@@ -97,6 +105,7 @@ final class Replica<T> implements ChangeListener, LocalView {
             if (closed) {
                 return;
             }
+            firstLoad.close();
             onState(FeedState.STALE);
             closed = true;
             toClose = subscription;
@@ -119,6 +128,15 @@ final class Replica<T> implements ChangeListener, LocalView {
 
     // Called by handles.
 
+    FirstLoad firstLoad() {
+        return firstLoad;
+    }
+
+    /** Returns the version that the first load has found, or {@code null} if it is pending or may include an own write. */
+    synchronized @Nullable Version loadedVersion() {
+        return wroteWhileLoading ? null : state.loadedVersion();
+    }
+
     ListenerHub<T> listeners() {
         return listeners;
     }
@@ -128,16 +146,16 @@ final class Replica<T> implements ChangeListener, LocalView {
         return contents;
     }
 
-    Versioned<T> current() {
+    ViewValue<T> current() {
         return contents.single();
     }
 
     @Nullable
-    Versioned<T> entry(String key) {
+    ViewValue<T> entry(String key) {
         return contents.entry(key);
     }
 
-    synchronized Map<String, Versioned<T>> entries() {
+    synchronized Map<String, ViewValue<T>> entries() {
         return contents.copy();
     }
 
@@ -193,6 +211,7 @@ final class Replica<T> implements ChangeListener, LocalView {
             return;
         }
         synchronized (this) {
+            wroteWhileLoading |= isLoading;
             for (Change change : outcomes) {
                 if (change != null && state.applyOwnWrite(change)) {
                     listeners.invalidateSnapshot();
@@ -270,6 +289,10 @@ final class Replica<T> implements ChangeListener, LocalView {
         FeedState viewState = state.viewState();
         if (status.change(viewState)) {
             listeners.publishViewState(viewState);
+        }
+        if (isLoading && state.hasLoaded()) {
+            isLoading = false;
+            firstLoad.loaded();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.distsync.internal.read;
 
-import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.FeedState;
@@ -37,7 +36,7 @@ final class ReplicaState<T> {
     interface Events<T> {
 
         /** Receives each decodable change of the single state. */
-        void onStateChange(Versioned<T> state, Map<String, String> headers);
+        void onStateChange(ViewValue<T> state, Map<String, String> headers);
 
         /** Reports a skipped value and returns the error for listeners. */
         Throwable onUndecodable(String key, Version version, UndecodableStateException reason);
@@ -57,7 +56,10 @@ final class ReplicaState<T> {
     private @Nullable PartialSnapshot partialSnapshot;
     private boolean resetting;
 
-    private Versioned<T> delivered;
+    /** The version of the single state in the first snapshot. */
+    private @Nullable Version loadedVersion;
+
+    private ViewValue<T> delivered;
     private @Nullable Payload deliveredPayload;
     private Map<String, String> deliveredHeaders = Map.of();
 
@@ -74,12 +76,26 @@ final class ReplicaState<T> {
         return contents;
     }
 
+    boolean hasSnapshot() {
+        return loadedVersion != null;
+    }
+
+    @Nullable
+    Version loadedVersion() {
+        return loadedVersion;
+    }
+
+    /** Returns whether the feed has delivered a snapshot, and has then caught up or lost its connection. */
+    boolean hasLoaded() {
+        return hasSnapshot() && feedState != FeedState.RESYNCING;
+    }
+
     Version position() {
         return position;
     }
 
     /** Returns the last decodable single state from the feed. */
-    Versioned<T> delivered() {
+    ViewValue<T> delivered() {
         return delivered;
     }
 
@@ -100,7 +116,7 @@ final class ReplicaState<T> {
     /** Shows a single state that this node already knows, until the first snapshot arrives. */
     void seed(Version version, Payload payload) {
         try {
-            contents.seed(new Versioned<>(payload.value(format), version, true));
+            contents.seed(ViewValue.of(format, payload, version));
         } catch (UndecodableStateException e) {
             // reported when the feed delivers the value
         }
@@ -112,7 +128,7 @@ final class ReplicaState<T> {
             return false;
         }
         try {
-            contents.write(change.key(), format.versioned(change));
+            contents.write(change.key(), ViewValue.of(format, change));
             return true;
         } catch (UndecodableStateException e) {
             return false; // reported when the feed delivers the value
@@ -134,6 +150,7 @@ final class ReplicaState<T> {
         position = snapshot.head();
         AppliedSnapshot applied = new AppliedSnapshot(entries.values(), replaceAll(entries, events), resetting);
         resetting = false;
+        loadedVersion = loadedVersion == null ? delivered.version() : loadedVersion;
         return applied;
     }
 
@@ -178,12 +195,12 @@ final class ReplicaState<T> {
     }
 
     private List<Throwable> replaceAll(Map<String, Entry> stored, Events<T> events) {
-        Map<String, Versioned<T>> decoded = new HashMap<>();
+        Map<String, ViewValue<T>> decoded = new HashMap<>();
         Set<String> skipped = new HashSet<>(0);
         List<Throwable> errors = new ArrayList<>(0);
         for (Entry entry : stored.values()) {
             try {
-                decoded.put(entry.key(), format.versioned(entry));
+                decoded.put(entry.key(), ViewValue.of(format, entry.payload(), entry.version()));
             } catch (UndecodableStateException e) {
                 skipped.add(entry.key());
                 MapItem.Failed.add(errors, events.onUndecodable(entry.key(), entry.version(), e));
@@ -198,10 +215,10 @@ final class ReplicaState<T> {
         return errors;
     }
 
-    private void loadSingle(@Nullable Entry stored, @Nullable Versioned<T> decoded) {
+    private void loadSingle(@Nullable Entry stored, @Nullable ViewValue<T> decoded) {
         receivedVersion = stored == null ? Version.ABSENT : stored.version();
         if (stored == null) {
-            setDelivered(format.absent(Version.ABSENT), null, Map.of());
+            setDelivered(ViewValue.absent(format, Version.ABSENT), null, Map.of());
         } else if (decoded == null) {
             setDelivered(delivered, null, Map.of()); // keeps the last good value
         } else {
@@ -211,7 +228,7 @@ final class ReplicaState<T> {
 
     private void applyToEntry(Change change, Events<T> events) {
         try {
-            contents.applyFromFeed(change.key(), format.versioned(change));
+            contents.applyFromFeed(change.key(), ViewValue.of(format, change));
         } catch (UndecodableStateException e) {
             events.onUndecodable(change.key(), change.version(), e);
             contents.markUndecodable(change.key());
@@ -221,7 +238,7 @@ final class ReplicaState<T> {
     private void applyToSingle(Change change, Events<T> events) {
         receivedVersion = change.version();
         try {
-            setDelivered(format.versioned(change), change.payload(), change.headers());
+            setDelivered(ViewValue.of(format, change), change.payload(), change.headers());
             events.onStateChange(delivered, deliveredHeaders);
         } catch (UndecodableStateException e) {
             events.onUndecodable("", change.version(), e);
@@ -237,7 +254,7 @@ final class ReplicaState<T> {
         }
     }
 
-    private void setDelivered(Versioned<T> state, @Nullable Payload payload, Map<String, String> headers) {
+    private void setDelivered(ViewValue<T> state, @Nullable Payload payload, Map<String, String> headers) {
         delivered = state;
         deliveredPayload = payload;
         deliveredHeaders = headers;

@@ -29,7 +29,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     // Accessed only by step().
     private boolean subscribed;
-    private @Nullable Versioned<T> initialState;
+    private @Nullable ViewValue<T> initialState;
     private Version lastDelivered = Version.ABSENT;
 
     StatePublisher(
@@ -98,7 +98,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     private void next() {
-        Versioned<T> initial = initialState;
+        ViewValue<T> initial = initialState;
         Object item = initial;
         if (initial == null) {
             item = cursor.next();
@@ -107,10 +107,10 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         if (item instanceof ListenerHub.Traced<?> traced) {
             item = traced.state();
         }
-        if (item instanceof Versioned<?> versioned) {
-            lastDelivered = versioned.version();
+        if (item instanceof ViewValue<?> value) {
+            lastDelivered = value.version();
             demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
-            subscriber.onNext((Versioned<T>) versioned);
+            subscriber.onNext((Versioned<T>) value.read());
         } else if (item instanceof ListenerHub.Failure failure) {
             end();
             subscriber.onError(failure.reason());

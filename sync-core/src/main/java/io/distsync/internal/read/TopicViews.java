@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handles and subscriptions of one node for one topic. All handles share one replica, which exists while a handle is open.
+ * The handles and subscriptions of one node for one topic. The handles of the whole topic share one replica, and so do
+ * those of one entry. A replica exists while a handle is open.
  *
  * @param <T> the type of the topic's values
  */
@@ -52,11 +53,13 @@ public final class TopicViews<T> {
 
     private static final Logger log = LoggerFactory.getLogger(TopicViews.class);
 
+    private static final String WHOLE_TOPIC = "";
+
     private final TopicFormat<T> format;
     private final ServiceContext context;
     private final Owner owner;
     private final LazySet<AutoCloseable> openHandles = new LazySet<>();
-    private @Nullable Replica<T> replica;
+    private final Replicas<T> replicas = new Replicas<>();
 
     /** Creates the views of a topic, without subscribing to it. */
     public TopicViews(TopicFormat<T> format, ServiceContext context, Owner owner) {
@@ -69,27 +72,41 @@ public final class TopicViews<T> {
 
     /** Opens a handle on the single state. */
     public DistributedSync<T> sync() {
-        return openSync();
+        return openSync(WHOLE_TOPIC, null);
+    }
+
+    /** Opens a handle on one entry. The group is that of {@link #replica}. */
+    public DistributedSync<T> sync(String key, Set<AutoCloseable> group) {
+        return openSync(key, group);
     }
 
     /** Opens a handle on the single state and completes once it is current. Cancelling the future closes the handle. */
     public CompletableFuture<DistributedSync<T>> syncAsync() {
-        DefaultDistributedSync<T> handle = openSync();
-        CompletableFuture<DistributedSync<T>> ready = handle.whenCurrent().thenApply(current -> handle);
-        CompletableFuture<?> unused = ready.exceptionally(cancelled -> {
-            handle.close();
-            return handle;
-        });
-        return ready;
+        return syncAsync(WHOLE_TOPIC, null);
     }
 
-    private DefaultDistributedSync<T> openSync() {
-        Replica<T> view = acquire();
-        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(format, view, context, closed -> {
-            openHandles.remove(closed);
-            release(view);
+    /** Opens a handle on one entry, as {@link #syncAsync()} does. */
+    public CompletableFuture<DistributedSync<T>> syncAsync(String key, @Nullable Set<AutoCloseable> group) {
+        DefaultDistributedSync<T> handle = openSync(key, group);
+        return closingOnFailure(handle.whenCurrent().thenApply(current -> handle), handle::close);
+    }
+
+    private static <H> CompletableFuture<H> closingOnFailure(CompletableFuture<H> opening, Runnable close) {
+        var unused = opening.whenComplete((handle, failure) -> {
+            if (failure != null) {
+                close.run();
+            }
         });
-        openHandles.add(handle);
+        return opening;
+    }
+
+    private DefaultDistributedSync<T> openSync(String key, @Nullable Set<AutoCloseable> group) {
+        Replica<T> view = acquire(key);
+        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(format, view, context, closed -> {
+            untrack(closed, group);
+            release(key, view);
+        });
+        track(handle, group);
         return handle;
     }
 
@@ -99,10 +116,20 @@ public final class TopicViews<T> {
      * @param group a thread-safe set that contains the handle while it is open; see {@link #closeAll}
      */
     public MapReplica<T> replica(Set<AutoCloseable> group) {
-        Replica<T> view = acquire();
-        MapReplica<T> handle = new DefaultMapReplica<>(view, context, closed -> {
+        return openReplica(group);
+    }
+
+    /** Opens a {@link #replica} and completes once it has loaded. Cancelling the future closes the handle. */
+    public CompletableFuture<MapReplica<T>> replicaAsync(Set<AutoCloseable> group) {
+        DefaultMapReplica<T> handle = openReplica(group);
+        return closingOnFailure(handle.whenLoaded(), handle::close);
+    }
+
+    private DefaultMapReplica<T> openReplica(Set<AutoCloseable> group) {
+        Replica<T> view = acquire(WHOLE_TOPIC);
+        DefaultMapReplica<T> handle = new DefaultMapReplica<>(view, context, closed -> {
             untrack(closed, group);
-            release(view);
+            release(WHOLE_TOPIC, view);
         });
         track(handle, group);
         return handle;
@@ -121,65 +148,66 @@ public final class TopicViews<T> {
         return follower;
     }
 
-    private void track(AutoCloseable handle, Set<AutoCloseable> group) {
-        group.add(handle);
+    private void track(AutoCloseable handle, @Nullable Set<AutoCloseable> group) {
+        if (group != null) {
+            group.add(handle);
+        }
         openHandles.add(handle);
     }
 
-    private void untrack(AutoCloseable handle, Set<AutoCloseable> group) {
-        group.remove(handle);
+    private void untrack(AutoCloseable handle, @Nullable Set<AutoCloseable> group) {
+        if (group != null) {
+            group.remove(handle);
+        }
         openHandles.remove(handle);
     }
 
     // --- the replica ------------------------------------------------------------------------------------------------
 
     /** Returns the replica, and subscribes it on first use. Each call needs one matching {@link #release}. */
-    private Replica<T> acquire() {
+    private Replica<T> acquire(String key) {
         if (!format.topic().options().logPayloads()) {
             throw new IllegalArgumentException("topic '" + format.givenName()
-                    + "' logs keys only and cannot be followed as a whole; follow keys of it:"
+                    + "' logs keys only and has no local view; follow keys of it:"
                     + " SyncMap.follow(Scope.keys(...), ...)");
         }
         owner.requireOpen();
         Replica<T> view;
         boolean first;
         synchronized (this) {
+            Replica<T> replica = replicas.get(key);
             first = replica == null;
             view = first ? new Replica<>(format, context, owner) : Objects.requireNonNull(replica);
             CachedEntry known = owner.cachedState();
-            if (first && known != null) {
+            if (first && key.isEmpty() && known != null) {
                 view.seed(known);
             }
-            replica = view;
-            owner.attach(view);
+            replicas.add(key, view);
+            owner.attach(replicas);
             view.retain();
         }
         if (first) {
             try {
-                view.start();
+                view.start(key);
             } catch (RuntimeException e) {
-                release(view);
+                release(key, view);
                 throw e;
             }
         }
         return view;
     }
 
-    private void release(Replica<T> view) {
+    private void release(String key, Replica<T> view) {
         synchronized (this) {
             if (!view.release()) {
                 return;
             }
-            if (replica == view) {
-                replica = null;
+            replicas.remove(key);
+            if (replicas.isEmpty()) {
                 owner.attach(null);
             }
         }
         view.close();
-    }
-
-    private synchronized @Nullable Replica<T> currentReplica() {
-        return replica;
     }
 
     // --- status and closing -----------------------------------------------------------------------------------------
@@ -190,7 +218,7 @@ public final class TopicViews<T> {
      * @param head the newest version that the topic's writes have seen
      */
     public SyncStatus.TopicStatus status(Version head, int pendingUpdates) {
-        Replica<T> view = currentReplica();
+        Replica<T> view = replicas.get(WHOLE_TOPIC);
         Version version = head;
         Object value = null;
         FeedStatus feed = null;
@@ -199,7 +227,7 @@ public final class TopicViews<T> {
         if (view != null) {
             position = view.position();
             version = position.isNewerThan(version) ? position : version;
-            value = view.current().value();
+            value = view.current().read().value();
             feed = view.status();
             asOf = view.currentAsOf();
         }

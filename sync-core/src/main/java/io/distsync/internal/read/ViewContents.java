@@ -1,6 +1,5 @@
 package io.distsync.internal.read;
 
-import io.distsync.Versioned;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.util.HashMap;
@@ -35,8 +34,8 @@ final class ViewContents<T> {
      */
 
     private final TopicFormat<T> format;
-    private final ConcurrentHashMap<String, Versioned<T>> entries = new ConcurrentHashMap<>(0);
-    private volatile Versioned<T> single;
+    private final ConcurrentHashMap<String, ViewValue<T>> entries = new ConcurrentHashMap<>(0);
+    private volatile ViewValue<T> single;
 
     private Version newestOwnWrite = Version.ABSENT;
 
@@ -44,26 +43,26 @@ final class ViewContents<T> {
     private @Nullable Version newestUnconfirmedWrite;
 
     /** The values from the feed for the entries that show a newer own write. */
-    private final Map<String, Versioned<T>> feedValues = new HashMap<>(0);
+    private final Map<String, ViewValue<T>> feedValues = new HashMap<>(0);
 
     /** The keys whose newest value is undecodable. A key maps to true if it shows a value from before a reset. */
     private final Map<String, Boolean> undecodable = new HashMap<>(0);
 
     ViewContents(TopicFormat<T> format) {
         this.format = format;
-        this.single = format.absent(Version.ABSENT);
+        this.single = ViewValue.absent(format, Version.ABSENT);
     }
 
     // --- reading ----------------------------------------------------------------------------------------------------
 
-    Versioned<T> single() {
+    ViewValue<T> single() {
         return single;
     }
 
     /** Returns the value of a key, or {@code null} if the key is absent. */
     @Nullable
-    Versioned<T> entry(String key) {
-        Versioned<T> found = key.isEmpty() ? single : entries.get(key);
+    ViewValue<T> entry(String key) {
+        ViewValue<T> found = key.isEmpty() ? single : entries.get(key);
         return found == null || !found.present() ? null : found;
     }
 
@@ -73,14 +72,14 @@ final class ViewContents<T> {
     }
 
     /** Returns all entries, including the single state, ordered by key. */
-    Map<String, Versioned<T>> copy() {
-        Map<String, Versioned<T>> copy = new TreeMap<>();
+    Map<String, ViewValue<T>> copy() {
+        Map<String, ViewValue<T>> copy = new TreeMap<>();
         if (single.present()) {
             copy.put("", single);
         }
-        entries.forEach((key, versioned) -> {
-            if (versioned.present()) {
-                copy.put(key, versioned);
+        entries.forEach((key, value) -> {
+            if (value.present()) {
+                copy.put(key, value);
             }
         });
         return copy;
@@ -94,16 +93,16 @@ final class ViewContents<T> {
     // --- own writes -------------------------------------------------------------------------------------------------
 
     /** Shows the last known write of this service until the first snapshot. */
-    void seed(Versioned<T> written) {
+    void seed(ViewValue<T> written) {
         single = written;
         newestOwnWrite = written.version();
         newestUnconfirmedWrite = newestOwnWrite;
     }
 
     /** Shows a write of this service, unless the feed has already delivered a newer value. */
-    void write(String key, Versioned<T> written) {
+    void write(String key, ViewValue<T> written) {
         newestOwnWrite = written.version().isNewerThan(newestOwnWrite) ? written.version() : newestOwnWrite;
-        Versioned<T> visible = key.isEmpty() ? single : entries.get(key);
+        ViewValue<T> visible = key.isEmpty() ? single : entries.get(key);
         if (visible != null && !written.version().isNewerThan(visible.version()) && !isOutdated(key)) {
             return;
         }
@@ -111,7 +110,7 @@ final class ViewContents<T> {
         if (key.isEmpty()) {
             single = written;
         } else {
-            feedValues.putIfAbsent(key, visible == null ? format.absent(Version.ABSENT) : visible);
+            feedValues.putIfAbsent(key, visible == null ? ViewValue.absent(format, Version.ABSENT) : visible);
             entries.put(key, written);
         }
     }
@@ -126,7 +125,7 @@ final class ViewContents<T> {
      *
      * @param delivered the single state as the feed has delivered it
      */
-    void revertLostWrites(Versioned<T> delivered) {
+    void revertLostWrites(ViewValue<T> delivered) {
         Version last = newestUnconfirmedWrite;
         if (last == null) {
             return;
@@ -139,7 +138,7 @@ final class ViewContents<T> {
         }
         feedValues.entrySet().removeIf(each -> {
             String key = each.getKey();
-            Versioned<T> visible = entries.get(key);
+            ViewValue<T> visible = entries.get(key);
             if (visible == null) {
                 return true;
             }
@@ -161,12 +160,12 @@ final class ViewContents<T> {
     // --- the feed ---------------------------------------------------------------------------------------------------
 
     /** Shows a value that the feed has delivered, unless this service has written a newer one. */
-    void applyFromFeed(String key, Versioned<T> delivered) {
+    void applyFromFeed(String key, ViewValue<T> delivered) {
         if (key.isEmpty()) {
             single = newer(key, single, delivered);
         } else {
             entries.compute(key, (unusedKey, visible) -> {
-                Versioned<T> newest = visible == null ? delivered : newer(key, visible, delivered);
+                ViewValue<T> newest = visible == null ? delivered : newer(key, visible, delivered);
                 boolean feedHasPassed = trackFeedValue(key, newest, delivered);
                 return !newest.present() && feedHasPassed ? null : newest;
             });
@@ -184,7 +183,7 @@ final class ViewContents<T> {
      *
      * @param skipped the keys of undecodable entries
      */
-    void load(Map<String, Versioned<T>> stored, Set<String> skipped, Version head) {
+    void load(Map<String, ViewValue<T>> stored, Set<String> skipped, Version head) {
         entries.entrySet()
                 .removeIf(visible -> !stored.containsKey(visible.getKey())
                         && !skipped.contains(visible.getKey())
@@ -198,18 +197,18 @@ final class ViewContents<T> {
      *
      * @param skipped the keys of undecodable entries
      */
-    void reset(Map<String, Versioned<T>> stored, Set<String> skipped) {
+    void reset(Map<String, ViewValue<T>> stored, Set<String> skipped) {
         feedValues.clear();
         undecodable.clear();
         entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key));
         if (!stored.containsKey("") && !skipped.contains("")) {
-            single = format.absent(Version.ABSENT);
+            single = ViewValue.absent(format, Version.ABSENT);
         }
         stored.forEach(this::show);
         skipped.forEach(key -> undecodable.put(key, true));
     }
 
-    private void show(String key, Versioned<T> value) {
+    private void show(String key, ViewValue<T> value) {
         if (key.isEmpty()) {
             single = value;
         } else if (value.present()) {
@@ -219,7 +218,7 @@ final class ViewContents<T> {
         }
     }
 
-    private Versioned<T> newer(String key, Versioned<T> visible, Versioned<T> next) {
+    private ViewValue<T> newer(String key, ViewValue<T> visible, ViewValue<T> next) {
         return visible.version().isNewerThan(next.version()) && !isOutdated(key) ? visible : next;
     }
 
@@ -231,7 +230,7 @@ final class ViewContents<T> {
     /**
      * Returns whether the feed has reached the visible value. Otherwise records the feed's value for a later revert.
      */
-    private boolean trackFeedValue(String key, Versioned<T> visible, Versioned<T> delivered) {
+    private boolean trackFeedValue(String key, ViewValue<T> visible, ViewValue<T> delivered) {
         boolean passed = !visible.version().isNewerThan(delivered.version());
         if (!feedValues.isEmpty() || !passed) {
             if (passed) {

@@ -10,12 +10,12 @@ import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
-import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.cache.InvalidationMessages;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
         }
         String message = message(sender, cache, keys.stream().map(Address::id).toList(), settlingTime);
         try {
-            return topic.calls().putAsync("", message, LeaseRule.none()).thenApply(sent -> new Reply(position, true));
+            return topic.calls().putAsync("", message, LeaseChoice.NONE).thenApply(sent -> new Reply(position, true));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -3,6 +3,7 @@ package io.distsync.internal.write;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.Payload;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.version.Version;
 import java.util.Objects;
@@ -18,6 +19,7 @@ abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
 
     private final String key;
     private @Nullable DraftEntry entry;
+    private @Nullable Draft<T> conflatedDraft;
     private int mutationIndex;
     private @Nullable Throwable deferredFailure;
 
@@ -45,6 +47,7 @@ abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
         DraftEntry target = draft.beginOperation(key, headers());
         deferredFailure = apply(draft, target);
         entry = target;
+        conflatedDraft = format().topic().conflated() ? draft : null;
         mutationIndex = target.mutationIndex;
     }
 
@@ -74,10 +77,11 @@ abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
                 : new Versioned<>(value, change.version(), !change.isTombstone());
     }
 
-    /** Returns the operation's own value or, if the topic is conflated, the last value of the batch. */
+    /** Returns the operation's own value or, if the topic is conflated, the value that has replaced it under its version. */
     final T storedValue(T ownValue) {
-        return format().topic().conflated()
-                ? format().startingValue(key, Objects.requireNonNull(entry).payload())
-                : ownValue;
+        Payload stored = conflatedDraft == null || mutationIndex == DraftEntry.NOT_WRITTEN
+                ? null
+                : conflatedDraft.mutations().get(mutationIndex).payload();
+        return stored == null ? ownValue : stored.value(format());
     }
 }

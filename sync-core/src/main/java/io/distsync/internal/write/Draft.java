@@ -85,8 +85,9 @@ final class Draft<T> {
         if (entry.isWritten()) {
             Change change = committed.outcome(entry.mutationIndex);
             Payload payload = entry.payload();
-            CachedEntry stored =
-                    change == null || payload == null ? CachedEntry.ABSENT : new CachedEntry(change.version(), payload);
+            CachedEntry stored = change == null || payload == null
+                    ? CachedEntry.ABSENT
+                    : new CachedEntry(change.version(), payload, entry.mayHaveLease());
             cache.put(entry.key, stored);
         }
     }
@@ -146,24 +147,24 @@ final class Draft<T> {
     /** Adds a put. In a conflated topic, the put replaces the entry's latest mutation if that is also a put. */
     void put(DraftEntry entry, Payload payload, LeaseRule lease) {
         payloadBytes += Math.max(0, payload.knownSize());
-        Mutation put = Mutation.put(entry.key, payload, lease);
         int index = mutations.size();
         boolean conflated = format.topic().conflated();
-        if (conflated && entry.isWritten() && mutations.get(entry.mutationIndex) instanceof Mutation.Put) {
+        if (conflated && entry.isWritten() && mutations.get(entry.mutationIndex) instanceof Mutation.Put earlier) {
             index = entry.mutationIndex;
-            mutations = replace(mutations, index, put);
+            LeaseRule combined = lease instanceof LeaseRule.Keep ? earlier.lease() : lease;
+            mutations = replace(mutations, index, Mutation.put(entry.key, payload, combined));
         } else {
-            mutations = append(mutations, put);
+            mutations = append(mutations, Mutation.put(entry.key, payload, lease));
         }
         attachHeaders(index);
-        entry.write(index, payload);
+        entry.write(index, payload, lease);
     }
 
     void delete(DraftEntry entry) {
         int index = mutations.size();
         mutations = append(mutations, Mutation.delete(entry.key));
         attachHeaders(index);
-        entry.write(index, null);
+        entry.write(index, null, LeaseRule.none());
     }
 
     private void attachHeaders(int mutationIndex) {

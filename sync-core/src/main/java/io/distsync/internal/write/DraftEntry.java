@@ -1,5 +1,6 @@
 package io.distsync.internal.write;
 
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
 import io.distsync.internal.context.CachedEntry;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class DraftEntry {
     int mutationIndex = NOT_WRITTEN;
 
     private @Nullable Payload written;
+    private boolean writtenMayHaveLease;
 
     DraftEntry(String key) {
         this.key = key;
@@ -29,7 +31,8 @@ final class DraftEntry {
     }
 
     /** Records a put, or a delete if the payload is {@code null}. */
-    void write(int index, @Nullable Payload payload) {
+    void write(int index, @Nullable Payload payload, LeaseRule lease) {
+        writtenMayHaveLease = lease instanceof LeaseRule.Keep ? mayHaveLease() : lease instanceof LeaseRule.Set;
         mutationIndex = index;
         written = payload;
     }
@@ -41,5 +44,14 @@ final class DraftEntry {
             return written;
         }
         return assumed == null ? null : assumed.payload();
+    }
+
+    boolean mayHaveLease() {
+        return isWritten() ? writtenMayHaveLease : assumed == null || assumed.mayHaveLease();
+    }
+
+    /** Returns whether a write with this rule may change the lease. A new lease always starts a new time to live. */
+    boolean isLeaseChangedBy(LeaseRule lease) {
+        return lease instanceof LeaseRule.Set || (lease instanceof LeaseRule.None && mayHaveLease());
     }
 }

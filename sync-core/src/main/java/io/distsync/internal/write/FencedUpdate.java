@@ -4,7 +4,6 @@ import io.distsync.CommitOutcome;
 import io.distsync.SyncTracing;
 import io.distsync.Versioned;
 import io.distsync.backend.Check;
-import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
@@ -12,11 +11,14 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.error.ConflictException;
 import io.distsync.error.StaleTokenException;
+import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -32,8 +34,7 @@ final class FencedUpdate<T> {
 
     private final TopicClient<T> client;
     private final UpdatePipeline<T> pipeline;
-    private final String fence;
-    private final Version token;
+    private final List<Check> fences = new ArrayList<>();
     private final UnaryOperator<T> update;
     private final int maxConflicts;
     /** The deadline for the whole call, counted from before the initial read. */
@@ -45,16 +46,15 @@ final class FencedUpdate<T> {
     private volatile @Nullable CompletableFuture<?> step;
 
     FencedUpdate(
-            TopicClient<T> client, UpdatePipeline<T> pipeline, String fence, Version token, UnaryOperator<T> update) {
+            TopicClient<T> client, UpdatePipeline<T> pipeline, Map<String, Version> tokens, UnaryOperator<T> update) {
         this.client = client;
         this.pipeline = pipeline;
         this.maxConflicts = client.context().settings().maxConflicts();
         this.deadlineNanos = client.context().deadlineNanos();
-        this.fence = Objects.requireNonNull(fence, "fence");
-        this.token = Objects.requireNonNull(token, "token");
+        tokens.forEach((name, token) -> fences.add(Check.fence(name, token)));
         this.update = Objects.requireNonNull(update, "update");
         client.requireOpen();
-        client.requireNotHeld(List.of(Check.fence(fence, token)));
+        client.requireNotHeld(fences);
         SyncTracing tracing = client.context().tracing();
         this.span = tracing.isEnabled() ? tracing.call(client.givenName(), "update") : SyncTracing.Span.NONE;
     }
@@ -123,11 +123,11 @@ final class FencedUpdate<T> {
     /** Returns the state for the next attempt. Throws if the token is stale or the conflict budget is exhausted. */
     private Page afterConflict(CommitOperation<T> commit, CommitOutcome<T> outcome, int conflicts) {
         for (CommitOutcome.Failed<T> failed : ((CommitOutcome.Conflict<T>) outcome).failed()) {
-            if (failed.check() instanceof Check.Fence) {
+            if (failed.check() instanceof Check.Fence fence) {
                 Version newest = Objects.requireNonNull(failed.fence());
                 throw new StaleTokenException(
-                        "topic '" + topic() + "' was not written: fence '" + Text.printable(fence)
-                                + "' has seen a newer token than " + TokenFormat.format(token) + ": "
+                        "topic '" + topic() + "' was not written: fence '" + Text.printable(fence.name())
+                                + "' has seen a newer token than " + TokenFormat.format(fence.token()) + ": "
                                 + TokenFormat.format(newest),
                         newest);
             }
@@ -153,36 +153,34 @@ final class FencedUpdate<T> {
     /** One run of the update function, with the resulting commit. */
     private final class Attempt {
 
-        private final @Nullable Versioned<T> stored;
+        private final Version seen;
         private final T next;
         final CommitOperation<T> commit;
 
         Attempt(Page page) {
-            Entry entry = page.entries().isEmpty() ? null : page.entries().get(0);
-            stored = entry == null ? null : client.format().versioned(entry);
-            next = Objects.requireNonNull(
-                    update.apply(stored == null ? client.format().startingValue(KEY, null) : stored.value()),
-                    () -> "an update of topic '" + topic() + "' must not return null");
-            List<Check> checks = List.of(
-                    Check.fence(fence, token),
-                    Check.versionIs(KEY, stored == null ? Version.ABSENT : stored.version()));
-            List<Mutation> mutations = List.of();
-            if (!isUnchanged()) {
-                Payload payload = client.format().payload(next, entry == null ? null : entry.payload());
-                mutations = List.of(Mutation.put(KEY, payload, LeaseRule.keep()));
-            }
+            CachedEntry stored = CachedEntry.of(
+                    page.entries().isEmpty() ? null : page.entries().get(0));
+            UpdateRun<T> run = UpdateRun.of(
+                    client.format(),
+                    KEY,
+                    stored.payload(),
+                    before -> Objects.requireNonNull(
+                            update.apply(before), () -> "an update of topic '" + topic() + "' must not return null"));
+            seen = stored.version();
+            next = run.result();
+            List<Check> checks = new ArrayList<>(fences);
+            checks.add(Check.versionIs(KEY, seen));
+            Payload payload = seen.isAbsent() ? run.payload(client.format(), null) : run.changed();
+            List<Mutation> mutations =
+                    payload == null ? List.of() : List.of(Mutation.put(KEY, payload, LeaseRule.keep()));
             commit = new CommitOperation<>(client, checks, mutations, Selection.keys(KEY));
             commit.nestIn(deadlineNanos, span);
         }
 
-        private boolean isUnchanged() {
-            return stored != null && stored.value().equals(next);
-        }
-
         Versioned<T> result(CommitOutcome<T> outcome) {
-            return isUnchanged()
-                    ? Objects.requireNonNull(stored)
-                    : ((CommitOutcome.Committed<T>) outcome).written().get(0).versioned();
+            List<CommitOutcome.Written<T>> written = ((CommitOutcome.Committed<T>) outcome).written();
+            return new Versioned<>(
+                    next, written.isEmpty() ? seen : written.get(0).versioned().version(), true);
         }
     }
 }

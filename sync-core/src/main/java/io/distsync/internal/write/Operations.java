@@ -5,9 +5,8 @@ import io.distsync.Versioned;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
-import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
-import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.version.Version;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -18,9 +17,37 @@ final class Operations {
 
     private Operations() {}
 
-    private static <T> T nonNull(T value, TopicClient<T> client) {
-        return Objects.requireNonNull(
-                value, () -> "a state of topic '" + client.givenName() + "' must not be null; delete it instead");
+    /** A write of a given value. It takes the payload during the call, because the caller may change the object afterwards. */
+    private abstract static class ValueWrite<T, R> extends BatchableOperation<T, R> {
+
+        final LeaseChoice lease;
+        private final T value;
+        private @Nullable Payload payload;
+        private @Nullable RuntimeException refusal;
+
+        ValueWrite(TopicClient<T> client, String key, T value, LeaseChoice lease) {
+            super(client, key);
+            this.lease = lease;
+            this.value = Objects.requireNonNull(
+                    value, () -> "a state of topic '" + client.givenName() + "' must not be null; delete it instead");
+            try {
+                payload = client.format().payload(value, null);
+            } catch (RuntimeException e) {
+                refusal = e;
+            }
+        }
+
+        /** Throws if the value was refused, so that an asynchronous call reports the reason through its future. */
+        final Payload payload() {
+            if (refusal != null) {
+                throw refusal;
+            }
+            return Objects.requireNonNull(payload);
+        }
+
+        final Versioned<T> written(Committed committed) {
+            return versioned(storedValue(isBlocking() ? value : payload().value(format())), committed);
+        }
     }
 
     /** Replaces a value with the result of a function. */
@@ -28,10 +55,10 @@ final class Operations {
 
         private final FunctionCaller caller;
         private final UnaryOperator<T> function;
-        private final LeaseRule lease;
+        private final LeaseChoice lease;
         private @Nullable T value;
 
-        Update(TopicClient<T> client, FunctionCaller caller, String key, UnaryOperator<T> function, LeaseRule lease) {
+        Update(TopicClient<T> client, FunctionCaller caller, String key, UnaryOperator<T> function, LeaseChoice lease) {
             super(client, key);
             this.caller = caller;
             this.function = Objects.requireNonNull(function, "update");
@@ -52,18 +79,18 @@ final class Operations {
         @Nullable
         Throwable apply(Draft<T> draft, DraftEntry entry) {
             draft.check(entry);
-            TopicFormat<T> format = format();
+            LeaseRule rule = lease.ruleFor(entry.payload());
             Payload payload;
             try {
-                T before = format.startingValue(key(), entry.payload());
-                T after = caller.call(function, before);
-                payload = format.payloadIfChanged(before, after, entry.payload());
-                value = after;
+                UpdateRun<T> run =
+                        UpdateRun.of(format(), key(), entry.payload(), before -> caller.call(function, before));
+                payload = entry.isLeaseChangedBy(rule) ? run.payload(format(), entry.payload()) : run.changed();
+                value = run.result();
             } catch (Throwable e) {
                 return e;
             }
             if (payload != null) {
-                draft.put(entry, payload, lease);
+                draft.put(entry, payload, rule);
             }
             return null;
         }
@@ -75,15 +102,10 @@ final class Operations {
     }
 
     /** Overwrites a value unconditionally. */
-    static final class Send<T> extends BatchableOperation<T, Versioned<T>> {
+    static final class Send<T> extends ValueWrite<T, Versioned<T>> {
 
-        private final T value;
-        private final LeaseRule lease;
-
-        Send(TopicClient<T> client, String key, T value, LeaseRule lease) {
-            super(client, key);
-            this.value = nonNull(value, client);
-            this.lease = lease;
+        Send(TopicClient<T> client, String key, T value, LeaseChoice lease) {
+            super(client, key, value, lease);
         }
 
         @Override
@@ -93,18 +115,27 @@ final class Operations {
 
         @Override
         @Nullable
+        String requiredKey() {
+            return lease.dependsOnEntry() ? key() : null;
+        }
+
+        @Override
+        @Nullable
         Throwable apply(Draft<T> draft, DraftEntry entry) {
+            if (lease.dependsOnEntry()) {
+                draft.check(entry);
+            }
             try {
-                draft.put(entry, format().payload(value, null), lease);
+                draft.put(entry, payload(), lease.ruleFor(entry.payload()));
                 return null;
-            } catch (IllegalArgumentException e) {
+            } catch (RuntimeException e) {
                 return e;
             }
         }
 
         @Override
         void onCommitted(Committed committed) {
-            succeed(versioned(storedValue(value), committed));
+            succeed(written(committed));
         }
     }
 
@@ -134,17 +165,15 @@ final class Operations {
     }
 
     /** Writes a value if the entry has exactly the expected version. */
-    static final class CompareAndSet<T> extends BatchableOperation<T, CasResult<T>> {
+    static final class CompareAndSet<T> extends ValueWrite<T, CasResult<T>> {
 
         private final Version expected;
-        private final T value;
         private boolean matched;
         private @Nullable Payload previous;
 
-        CompareAndSet(TopicClient<T> client, String key, Version expected, T value) {
-            super(client, key);
+        CompareAndSet(TopicClient<T> client, String key, Version expected, T value, LeaseChoice lease) {
+            super(client, key, value, lease);
             this.expected = Objects.requireNonNull(expected, "expected");
-            this.value = nonNull(value, client);
         }
 
         @Override
@@ -166,10 +195,13 @@ final class Operations {
                 matched = draft.hasVersion(entry, expected);
                 previous = entry.payload();
                 if (matched) {
-                    draft.put(entry, format().replacement(value, previous), LeaseRule.keep());
+                    draft.put(
+                            entry,
+                            format().replacement(payload(), previous),
+                            expected.isAbsent() ? lease.onCreate() : lease.onReplace());
                 }
                 return null;
-            } catch (IllegalArgumentException | NotAppliedException e) {
+            } catch (RuntimeException e) {
                 return e;
             }
         }
@@ -179,7 +211,7 @@ final class Operations {
             try {
                 succeed(
                         matched
-                                ? new CasResult.Committed<>(versioned(value, committed))
+                                ? new CasResult.Committed<>(written(committed))
                                 : new CasResult.Conflict<>(versioned(previousValue(), committed)));
             } catch (SyncException e) {
                 fail(e);
@@ -188,7 +220,7 @@ final class Operations {
 
         @SuppressWarnings("NullAway") // the value of an absent entry may be null
         private T previousValue() {
-            return previous == null ? format().initial().get() : previous.value(format());
+            return previous == null ? format().initialValue() : previous.value(format());
         }
     }
 }

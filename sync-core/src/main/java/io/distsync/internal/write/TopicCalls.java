@@ -9,10 +9,10 @@ import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Lease;
-import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
@@ -21,6 +21,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,33 +60,34 @@ public final class TopicCalls<T> {
     // --- writes that share a commit ---------------------------------------------------------------------------------
 
     /** Replaces the value with the result of the function. */
-    public Versioned<T> update(String key, UnaryOperator<T> function, LeaseRule lease) {
+    public Versioned<T> update(String key, UnaryOperator<T> function, LeaseChoice lease) {
         return pipeline.run(new Operations.Update<>(client, functions, key, function, lease));
     }
 
     /** Starts an {@link #update}. */
-    public CompletableFuture<Versioned<T>> updateAsync(String key, UnaryOperator<T> function, LeaseRule lease) {
+    public CompletableFuture<Versioned<T>> updateAsync(String key, UnaryOperator<T> function, LeaseChoice lease) {
         return pipeline.start(new Operations.Update<>(client, functions, key, function, lease), null);
     }
 
     /** Overwrites the value unconditionally. */
-    public Versioned<T> put(String key, T value, LeaseRule lease) {
+    public Versioned<T> put(String key, T value, LeaseChoice lease) {
         return pipeline.run(new Operations.Send<>(client, key, value, lease));
     }
 
     /** Starts a {@link #put}. */
-    public CompletableFuture<Versioned<T>> putAsync(String key, T value, LeaseRule lease) {
+    public CompletableFuture<Versioned<T>> putAsync(String key, T value, LeaseChoice lease) {
         return pipeline.start(new Operations.Send<>(client, key, value, lease), null);
     }
 
-    /** Writes the value if the entry has exactly the expected version. The entry keeps its lease. */
-    public CasResult<T> compareAndSet(String key, Version expected, T value) {
-        return pipeline.run(new Operations.CompareAndSet<>(client, key, expected, value));
+    /** Writes the value if the entry has exactly the expected version. */
+    public CasResult<T> compareAndSet(String key, Version expected, T value, LeaseChoice lease) {
+        return pipeline.run(new Operations.CompareAndSet<>(client, key, expected, value, lease));
     }
 
     /** Starts a {@link #compareAndSet}. */
-    public CompletableFuture<CasResult<T>> compareAndSetAsync(String key, Version expected, T value) {
-        return pipeline.start(new Operations.CompareAndSet<>(client, key, expected, value), null);
+    public CompletableFuture<CasResult<T>> compareAndSetAsync(
+            String key, Version expected, T value, LeaseChoice lease) {
+        return pipeline.start(new Operations.CompareAndSet<>(client, key, expected, value, lease), null);
     }
 
     /** Deletes the entry and returns whether it existed. */
@@ -119,13 +121,13 @@ public final class TopicCalls<T> {
     }
 
     /** Updates the single state, unless the fence has seen a newer token. */
-    public Versioned<T> fencedUpdate(String fence, Version token, UnaryOperator<T> function) {
-        return new FencedUpdate<>(client, pipeline, fence, token, function).run();
+    public Versioned<T> fencedUpdate(Map<String, Version> tokens, UnaryOperator<T> function) {
+        return new FencedUpdate<>(client, pipeline, tokens, function).run();
     }
 
     /** Starts a {@link #fencedUpdate}. */
-    public CompletableFuture<Versioned<T>> fencedUpdateAsync(String fence, Version token, UnaryOperator<T> function) {
-        return new FencedUpdate<>(client, pipeline, fence, token, function).start();
+    public CompletableFuture<Versioned<T>> fencedUpdateAsync(Map<String, Version> tokens, UnaryOperator<T> function) {
+        return new FencedUpdate<>(client, pipeline, tokens, function).start();
     }
 
     // --- calls that change no entry ---------------------------------------------------------------------------------

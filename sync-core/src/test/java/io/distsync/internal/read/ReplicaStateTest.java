@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Counter;
 import io.distsync.Topic;
-import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
@@ -114,7 +113,7 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
     }
 
     @Override
-    public void onStateChange(Versioned<Counter> next, Map<String, String> headers) {
+    public void onStateChange(ViewValue<Counter> next, Map<String, String> headers) {
         events.add("delivered " + next.version().revision() + ", visible " + visibleRevision());
     }
 

@@ -73,16 +73,18 @@ class ReplicaTest {
 
         replica.onReset(version(700), version(300));
         replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
-        assertThat(replica.current()).isEqualTo(new Versioned<>(Counter.of(1), version(699), true));
-        assertThat(replica.entry("a")).isEqualTo(new Versioned<>(Counter.of(1), version(700), true));
+        assertThat(replica.current().read()).isEqualTo(new Versioned<>(Counter.of(1), version(699), true));
+        assertThat(replica.entry("a"))
+                .extracting(ViewValue::read)
+                .isEqualTo(new Versioned<>(Counter.of(1), version(700), true));
         assertThat(replica.status().isCurrent()).isFalse();
 
         replica.onChanges(List.of(change("", 301, counter(2))));
-        assertThat(replica.current().value()).isEqualTo(Counter.of(2));
+        assertThat(replica.current().read().value()).isEqualTo(Counter.of(2));
         assertThat(replica.status().isCurrent()).as("an entry is missing").isFalse();
         replica.onChanges(List.of(change("a", 302, counter(2))));
         assertThat(replica.entries().values())
-                .extracting(Versioned::value)
+                .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
         assertThat(replica.status().isCurrent()).isTrue();
     }
@@ -96,7 +98,7 @@ class ReplicaTest {
         replica.acknowledged(List.of(change("", 301, counter(2))));
         replica.acknowledged(List.of(change("a", 302, counter(2))));
         assertThat(replica.entries().values())
-                .extracting(Versioned::value)
+                .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
     }
 
@@ -105,7 +107,7 @@ class ReplicaTest {
         replica.seed(new CachedEntry(version(1), counter(1)));
         replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
         replica.onState(FeedState.CURRENT);
-        assertThat(replica.current().value()).isEqualTo(Counter.of(1));
+        assertThat(replica.current().read().value()).isEqualTo(Counter.of(1));
         assertThat(replica.status().isCurrent()).isFalse();
     }
 

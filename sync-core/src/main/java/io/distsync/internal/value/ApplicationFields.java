@@ -1,4 +1,4 @@
-package io.distsync.internal.codec;
+package io.distsync.internal.value;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -10,15 +10,21 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the instance fields of application classes. The fields of JDK classes are out of reach. */
-final class ApplicationFields {
+public final class ApplicationFields {
 
     private record Facts(
-            List<Field> fields, List<Field> stored, boolean definesEquals, boolean isLeaf, boolean isScalar) {}
+            List<Field> fields,
+            List<Field> stored,
+            boolean definesEquals,
+            boolean isLeaf,
+            boolean isScalar,
+            boolean isComplete) {}
 
     private static final ClassValue<Facts> FACTS = new ClassValue<>() {
         @Override
@@ -45,38 +51,44 @@ final class ApplicationFields {
                     fields.stream().filter(field -> !isTransient(field)).toList(),
                     findEquals(type),
                     isEnum || (isJdk(type) && !isContainer),
-                    isScalar);
+                    isScalar,
+                    fields.size() == countAll(type));
         }
     };
 
     private ApplicationFields() {}
 
     /** Returns the accessible instance fields, including transient and inherited ones. */
-    static List<Field> of(Class<?> type) {
+    public static List<Field> of(Class<?> type) {
         return FACTS.get(type).fields();
     }
 
-    static boolean definesEquals(Class<?> type) {
+    /** Returns whether {@link #of} covers the whole state. It omits captured variables and the fields of a JDK superclass. */
+    static boolean isComplete(Class<?> type) {
+        return FACTS.get(type).isComplete();
+    }
+
+    public static boolean definesEquals(Class<?> type) {
         return FACTS.get(type).definesEquals();
     }
 
     /** Returns whether the class is an enum, or a JDK class other than a collection, a map or an array. */
-    static boolean isLeaf(Class<?> type) {
+    public static boolean isLeaf(Class<?> type) {
         return FACTS.get(type).isLeaf();
     }
 
     /** Returns whether the class holds one text, number, time or constant. */
-    static boolean isScalar(Class<?> type) {
+    public static boolean isScalar(Class<?> type) {
         return FACTS.get(type).isScalar();
     }
 
-    static boolean isJdk(Class<?> type) {
+    public static boolean isJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return !type.isArray() && (loader == null || loader == ClassLoader.getPlatformClassLoader());
     }
 
     /** Returns whether the class adds fields to a class such as {@code ArrayList}. */
-    static boolean extendsJdkCollection(Class<?> type) {
+    public static boolean extendsJdkCollection(Class<?> type) {
         Class<?> base = type;
         while (!isJdk(base)) {
             base = base.getSuperclass();
@@ -85,14 +97,14 @@ final class ApplicationFields {
     }
 
     /** Returns whether a modifier, or an annotation of Jackson, JPA or Spring Data, says that the field is not stored. */
-    static boolean isTransient(Field field) {
+    public static boolean isTransient(Field field) {
         return Modifier.isTransient(field.getModifiers())
                 || Arrays.stream(field.getAnnotations())
                         .map(annotation -> annotation.annotationType().getSimpleName())
                         .anyMatch(name -> name.equals("JsonIgnore") || name.equals("Transient"));
     }
 
-    static @Nullable Object get(Field field, Object owner) {
+    public static @Nullable Object get(Field field, Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
@@ -101,7 +113,7 @@ final class ApplicationFields {
     }
 
     /** Returns a hash of the texts, integers and constants in an object, which a conversion rarely changes. */
-    static int contentHash(@Nullable Object value) {
+    public static int contentHash(@Nullable Object value) {
         return contentHash(value, 3);
     }
 
@@ -139,6 +151,17 @@ final class ApplicationFields {
             }
         }
         return List.copyOf(fields);
+    }
+
+    private static long countAll(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .filter(each -> each != Object.class && each != Record.class)
+                .mapToLong(each -> isJdk(each)
+                        ? 1
+                        : Stream.of(each.getDeclaredFields())
+                                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                                .count())
+                .sum();
     }
 
     private static boolean findEquals(Class<?> type) {

@@ -1,0 +1,56 @@
+package io.distsync.internal.codec;
+
+import io.distsync.backend.PayloadFormat;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.value.Content;
+
+/** Encodes a mutable value and checks the bytes, because all later copies of the value are decoded from them. */
+public final class RoundTrips {
+
+    private RoundTrips() {}
+
+    /**
+     * Returns bytes that the format can decode. A change in place bypasses the checks in a record's constructor, so even a
+     * type that the JSON codec trusts can fail.
+     *
+     * @throws IllegalArgumentException if the value would not be read back
+     */
+    public static <T> byte[] encodeReadably(PayloadFormat<T> format, T value) {
+        byte[] bytes = format.encode(value);
+        if (format instanceof JsonFormat<T> json && !json.inspection().isSuspect() && !decodesTo(json, bytes, value)) {
+            return json.encode(value, JsonComparison::new);
+        }
+        return bytes;
+    }
+
+    private static <T> boolean decodesTo(JsonFormat<T> format, byte[] bytes, T value) {
+        try {
+            return format.decode(bytes).equals(value);
+        } catch (UndecodableStateException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns bytes that the format decodes to the same content, without any conversion.
+     *
+     * @throws IllegalArgumentException if there are no such bytes; the message gives the reason
+     */
+    public static <T> byte[] encodeWithoutLoss(PayloadFormat<T> format, T value) {
+        Object difference;
+        try {
+            byte[] bytes = format.encode(value);
+            T copy = format.decode(bytes);
+            if (copy == value || Content.of(copy).matches(value)) {
+                return bytes;
+            }
+            difference = new ValueComparison().compare(value, copy);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            throw new IllegalArgumentException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+        }
+        throw new IllegalArgumentException(
+                difference != null
+                        ? difference.toString()
+                        : "it has a sorted collection that is not declared as one, two references to one mutable object, or a part such as a lock");
+    }
+}

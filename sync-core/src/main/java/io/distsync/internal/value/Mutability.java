@@ -1,0 +1,245 @@
+package io.distsync.internal.value;
+
+import java.io.File;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How an object can change. The verdict depends on the object and not on its declared type, because a {@code List} may be
+ * an {@code ArrayList} or come from {@code List.of}. An object that this class cannot see through is {@link #MUTABLE}.
+ */
+public enum Mutability {
+
+    /** Nothing that the object refers to can change. */
+    IMMUTABLE,
+
+    /** All fields are final, but the object refers to a modifiable collection or an array. */
+    MUTABLE_CONTAINERS,
+
+    /** The object is a modifiable collection or an array, or some part of it has a setter or a field that is not final. */
+    MUTABLE;
+
+    private static final List<Class<?>> JDK_CONSTANTS = List.of(
+            String.class,
+            Boolean.class,
+            Character.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            Float.class,
+            Double.class,
+            BigInteger.class,
+            BigDecimal.class,
+            UUID.class,
+            TemporalAccessor.class,
+            TemporalAmount.class,
+            ZoneId.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class,
+            Locale.class,
+            Currency.class,
+            Charset.class,
+            Pattern.class,
+            URI.class,
+            URL.class,
+            File.class,
+            Path.class,
+            InetAddress.class,
+            InetSocketAddress.class,
+            Class.class);
+
+    /** Omits the unmodifiable wrappers of {@link Collections}, because the wrapped collection can still change. */
+    private static final Pattern IMMUTABLE_CONTAINERS = Pattern.compile(
+            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton)).*|java\\.util\\.Optional");
+
+    private static final Pattern SETTER = Pattern.compile("set\\p{Lu}.*");
+
+    /** What the class alone says about its instances. */
+    private enum Kind {
+        ALWAYS_IMMUTABLE,
+        FINAL_FIELDS,
+        IMMUTABLE_CONTAINER,
+        MODIFIABLE_CONTAINER,
+        ALWAYS_MUTABLE
+    }
+
+    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
+        @Override
+        protected Kind computeValue(Class<?> type) {
+            try {
+                return kindOf(type);
+            } catch (LinkageError e) { // a field names a class of an absent library
+                return Kind.ALWAYS_MUTABLE;
+            }
+        }
+    };
+
+    /** Returns how the object can change. */
+    public static Mutability of(Object value) {
+        return inspect(value, MUTABLE);
+    }
+
+    /** Returns whether the object is {@link #IMMUTABLE}. The search ends at the first part that can change. */
+    public static boolean isImmutable(Object value) {
+        return inspect(value, MUTABLE_CONTAINERS) == IMMUTABLE;
+    }
+
+    private static Mutability inspect(Object value, Mutability decisive) {
+        try {
+            return switch (KINDS.get(value.getClass())) {
+                case ALWAYS_IMMUTABLE -> IMMUTABLE;
+                case MODIFIABLE_CONTAINER, ALWAYS_MUTABLE -> MUTABLE;
+                case FINAL_FIELDS, IMMUTABLE_CONTAINER -> new Search(decisive).run(value);
+            };
+        } catch (RuntimeException | StackOverflowError e) { // changed by another thread, or nested too deeply
+            return MUTABLE;
+        }
+    }
+
+    /** Returns whether the class is a primitive, an enum or an immutable class of the JDK without parts. */
+    static boolean isConstant(Class<?> type) {
+        return ApplicationFields.isLeaf(type) && KINDS.get(type) == Kind.ALWAYS_IMMUTABLE;
+    }
+
+    private static Kind kindOf(Class<?> type) {
+        if (isAlwaysImmutable(type, new HashSet<>())) {
+            return Kind.ALWAYS_IMMUTABLE;
+        }
+        if (IMMUTABLE_CONTAINERS.matcher(type.getName()).matches()) {
+            return Kind.IMMUTABLE_CONTAINER;
+        }
+        if (type.isArray() || ApplicationFields.isJdk(type)) {
+            return ApplicationFields.isLeaf(type) ? Kind.ALWAYS_MUTABLE : Kind.MODIFIABLE_CONTAINER;
+        }
+        return hasOnlyFinalFields(type) && !hasSetter(type) ? Kind.FINAL_FIELDS : Kind.ALWAYS_MUTABLE;
+    }
+
+    private static boolean isAlwaysImmutable(Class<?> type, Set<Class<?>> visited) {
+        if (type.isPrimitive() || Enum.class.isAssignableFrom(type) || !visited.add(type)) {
+            return true;
+        }
+        if (ApplicationFields.isJdk(type)) {
+            return JDK_CONSTANTS.stream().anyMatch(constant -> constant.isAssignableFrom(type));
+        }
+        return !type.isArray()
+                && hasOnlyFinalFields(type)
+                && ApplicationFields.of(type).stream()
+                        .map(Field::getType)
+                        .allMatch(part -> (ApplicationFields.isLeaf(part) || Modifier.isFinal(part.getModifiers()))
+                                && isAlwaysImmutable(part, visited));
+    }
+
+    private static boolean hasOnlyFinalFields(Class<?> type) {
+        return ApplicationFields.isComplete(type)
+                && ApplicationFields.of(type).stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
+    }
+
+    private static boolean hasSetter(Class<?> type) {
+        return Arrays.stream(type.getMethods())
+                .anyMatch(method ->
+                        SETTER.matcher(method.getName()).matches() && !Modifier.isStatic(method.getModifiers()));
+    }
+
+    /** A depth-first search for the most mutable part of one object. */
+    private static final class Search {
+
+        /** A small object needs no set. The set ends cycles, and keeps the search of shared parts linear. */
+        private static final int UNTRACKED_PARTS = 64;
+
+        private final Mutability decisive;
+        private Mutability found = IMMUTABLE;
+        private @Nullable Set<Object> visited;
+        private int parts;
+
+        Search(Mutability decisive) {
+            this.decisive = decisive;
+        }
+
+        Mutability run(Object value) {
+            visit(value);
+            return found;
+        }
+
+        /** Returns whether the search must continue. */
+        private boolean visit(@Nullable Object part) {
+            if (part == null || part instanceof String) {
+                return true;
+            }
+            Kind kind = KINDS.get(part.getClass());
+            if (kind == Kind.ALWAYS_IMMUTABLE || isVisited(part)) {
+                return true;
+            }
+            if (kind == Kind.FINAL_FIELDS) {
+                return visitFields(part);
+            }
+            if (kind != Kind.IMMUTABLE_CONTAINER) {
+                found = kind == Kind.ALWAYS_MUTABLE ? MUTABLE : MUTABLE_CONTAINERS;
+            }
+            return found.compareTo(decisive) < 0 && visitElements(part);
+        }
+
+        private boolean isVisited(Object part) {
+            if (++parts == UNTRACKED_PARTS) {
+                visited = Collections.newSetFromMap(new IdentityHashMap<>());
+            }
+            return visited != null && !visited.add(part);
+        }
+
+        private boolean visitFields(Object owner) {
+            for (Field field : ApplicationFields.of(owner.getClass())) {
+                if (!field.getType().isPrimitive() && !visit(ApplicationFields.get(field, owner))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private boolean visitElements(Object container) {
+            if (container instanceof Collection<?> elements) {
+                for (Object element : elements) {
+                    if (!visit(element)) {
+                        return false;
+                    }
+                }
+                return true;
+            }
+            if (container instanceof Map<?, ?> map) {
+                return visitElements(map.keySet()) && visitElements(map.values());
+            }
+            if (container instanceof Optional<?> optional) {
+                return visit(optional.orElse(null));
+            }
+            return !(container instanceof Object[] array) || visitElements(Arrays.asList(array));
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.distsync;
+
+import static io.distsync.Nodes.eventually;
+import static io.distsync.Nodes.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the store holds what an update returns, however the application writes its types and functions. */
+abstract class IsolationConformance {
+
+    abstract Nodes nodes();
+
+    static final class AppState {
+        public long counter;
+    }
+
+    record Cart(List<String> items) {}
+
+    record Tags(Set<String> names) {}
+
+    record Pair(List<String> names) {
+        Pair {
+            if (names.size() > 2) {
+                throw new IllegalArgumentException("too many names");
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("S40: generated types and calls leave the result, the views and the store in agreement")
+    void generatedTypesAreIsolated() {
+        SyncService writer = nodes().open();
+        SyncService reader = nodes().open();
+        GeneratedType.Layer[] layers = GeneratedType.Layer.values();
+        long first = Long.getLong("sync.test.seed", 0);
+        int trials = Integer.getInteger("sync.test.types", 3 * layers.length);
+        for (long seed = first; seed < first + trials; seed++) {
+            Random random = new Random(new SplittableRandom(seed).nextLong());
+            GeneratedType type = GeneratedType.of(layers[Math.floorMod(seed, layers.length)], random);
+            try {
+                new IsolationTrial(nodes(), writer, reader, type, random).run();
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError(type + " fails with -Dsync.test.seed=" + seed, e);
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("S1: 50 threads on two nodes increment a state in place 50 times, and each listener ends at 2,500")
+    void incrementsInPlaceAreAllCounted() {
+        Topic<AppState> topic = Topic.of(nodes().newName(), AppState.class).withInitial(AppState::new);
+        List<SyncService> both = Stream.generate(() -> nodes().open(builder -> builder.listenerBuffer(4_096)))
+                .limit(2)
+                .toList();
+        List<Recorder<AppState>> listeners = List.of(new Recorder<>(), new Recorder<>());
+        for (int i = 0; i < 2; i++) {
+            join(both.get(i).syncAsync(topic)).onChange(Delivery.EVERY, listeners.get(i));
+        }
+        Set<Long> results = ConcurrentHashMap.newKeySet();
+
+        Together.run(50, thread -> {
+            for (int i = 0; i < 50; i++) {
+                Versioned<AppState> result = both.get(thread % 2).optimisticUpdate(topic, state -> {
+                    state.counter += 1;
+                    return state;
+                });
+                results.add(result.value().counter);
+            }
+        });
+
+        assertThat(results).hasSize(2_500);
+        assertThat(stored(topic).counter).isEqualTo(2_500);
+        for (Recorder<AppState> listener : listeners) {
+            // A node that falls behind the log receives its state with a reset.
+            eventually(() -> assertThat(Stream.concat(
+                            listener.changes().stream(),
+                            listener.resets().stream().map(Recorder.Reset::current)))
+                    .anyMatch(state -> state.value().counter == 2_500));
+            assertThat(listener.changes())
+                    .allMatch(state -> state.value().counter == state.version().revision());
+        }
+    }
+
+    @Test
+    @DisplayName("S41: a function can add to a list, even if this node has written it as List.of")
+    void functionCanChangeAListThatWasWrittenAsImmutable() {
+        Topic<Cart> topic = Topic.of(nodes().newName(), Cart.class);
+        SyncService node = nodes().open();
+        node.send(topic, new Cart(List.of("tea")));
+
+        Versioned<Cart> result = node.optimisticUpdate(topic, cart -> {
+            cart.items().add("milk");
+            return new Cart(cart.items());
+        });
+
+        assertThat(result.value().items()).containsExactly("tea", "milk");
+        assertThat(stored(topic)).isEqualTo(result.value());
+    }
+
+    @Test
+    @DisplayName("S41: a change in place that the record's constructor would reject is not written")
+    void changeThatCannotBeReadBackIsRefused() {
+        nodes().require(ServiceFixture.Capability.SERIALIZES);
+        Topic<Pair> topic = Topic.of(nodes().newName(), Pair.class);
+        SyncService node = nodes().open();
+        node.send(topic, new Pair(new ArrayList<>(List.of("a", "b"))));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node.optimisticUpdate(topic, pair -> {
+                    pair.names().add("c");
+                    return pair;
+                }));
+
+        assertThat(stored(topic).names()).containsExactly("a", "b");
+    }
+
+    @Test
+    @DisplayName("S4: the order of a set is content only if the new set defines one")
+    void orderCountsForOrderedSets() {
+        Topic<Tags> topic = Topic.of(nodes().newName(), Tags.class);
+        SyncService node = nodes().open();
+        Version first = node.send(topic, new Tags(new LinkedHashSet<>(List.of("c", "b", "a"))))
+                .version();
+
+        assertThat(node.optimisticUpdate(topic, tags -> new Tags(new HashSet<>(tags.names())))
+                        .version())
+                .isEqualTo(first);
+        node.optimisticUpdate(topic, tags -> new Tags(new LinkedHashSet<>(List.of("b", "a", "c"))));
+
+        assertThat(stored(topic).names()).containsExactly("b", "a", "c");
+    }
+
+    @Test
+    @DisplayName("S41: each caller on a conflated topic receives the value that its version holds")
+    void conflatedResultsBelongToTheirVersions() {
+        Topic<Counter> topic = nodes().counters().withConflation();
+        SyncService node = nodes().open();
+        Version first = node.send(topic, Counter.of(1)).version();
+        Gate gate = nodes().occupy(node, topic);
+        var unchanged = node.optimisticUpdateAsync(topic, state -> state);
+        var replaced = node.compareAndSetAsync(topic, first, Counter.of(2));
+        var last = node.sendAsync(topic, Counter.of(3));
+        var deleted = node.deleteAsync(topic);
+        gate.open();
+
+        assertThat(join(deleted)).isTrue();
+        assertThat(join(unchanged)).isEqualTo(new Versioned<>(Counter.of(1), first, true));
+        assertThat(join(last).value()).isEqualTo(Counter.of(3));
+        assertThat(join(replaced).current()).isEqualTo(join(last));
+    }
+
+    private <T> T stored(Topic<T> topic) {
+        return nodes().open().fetchLatest(topic).orElseThrow().value();
+    }
+}
