@@ -2,6 +2,7 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -68,6 +69,10 @@ final class CacheContext {
         thread.setName("distsync-caches-worker");
         thread.setContextClassLoader(classes);
         return thread;
+    }
+
+    Disagreements disagreements() {
+        return Disagreements.of(runtime.service().backend());
     }
 
     CacheStore store() {

@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,8 @@ final class CacheKeys {
     private static final Logger log = LoggerFactory.getLogger(CacheKeys.class);
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
 
+    final KeyClasses classes;
+
     private final String name;
     private final String storedName;
     private final int stripes;
@@ -23,7 +26,8 @@ final class CacheKeys {
     private final AtomicBoolean warned = new AtomicBoolean();
     private final AtomicBoolean warnedOfType = new AtomicBoolean();
 
-    CacheKeys(String name, String storedName, int stripes, UnaryOperator<Object> mapper) {
+    CacheKeys(String name, String storedName, int stripes, UnaryOperator<Object> mapper, Disagreements disagreements) {
+        this.classes = new KeyClasses(name, disagreements);
         this.name = name;
         this.storedName = storedName;
         this.stripes = stripes;
@@ -32,6 +36,7 @@ final class CacheKeys {
 
     CacheKey encode(Object key) {
         KeyId id = KeyIds.identify(Objects.requireNonNull(mapper.apply(key), "the key mapper returned null"));
+        classes.onUse(id);
         Class<?> suspect = id.suspect();
         if (suspect != null && !warned.getAndSet(true)) {
             String problem = id.ambiguous()

@@ -55,7 +55,8 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     DefaultSyncCache(
             String name, String storedName, CacheFormat<V> format, CacheOptions options, CacheContext context) {
         this.name = name;
-        keyEncoder = new CacheKeys(name, storedName, context.store().stripes(), options.keyMapper());
+        keyEncoder = new CacheKeys(
+                name, storedName, context.store().stripes(), options.keyMapper(), context.disagreements());
         this.context = context;
         levels = new Levels<>(storedName, format, options, context);
         claims = new Claims<>(levels);

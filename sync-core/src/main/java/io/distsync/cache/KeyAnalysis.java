@@ -77,6 +77,14 @@ final class KeyAnalysis {
         return general;
     }
 
+    /** Returns the declared classes of the {@link #parts}, with wrappers for primitive types. */
+    static Stream<Class<?>> partClasses(Class<?> type) {
+        return KeyAndValueFields.of(type).stream().filter(KeyAnalysis::isPart).map(field -> {
+            Object zero = KeyAndValueFields.initialValue(field);
+            return zero == null ? field.getType() : zero.getClass();
+        });
+    }
+
     /** Returns the values that form the id. */
     List<@Nullable Object> parts() {
         List<@Nullable Object> parts = new ArrayList<>();

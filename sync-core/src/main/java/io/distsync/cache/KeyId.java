@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param ambiguous whether an unequal key may have this id. The value then stays in memory, where the key is compared
  * @param unstable whether an equal key may have another id. A write then has to clear the cache to reach that key
  * @param suspect the class that causes either condition
+ * @param classes the enums and the classes with fields whose names are in the id
  */
 record KeyId(
         String text,
         boolean ambiguous,
         boolean unstable,
-        @Nullable Class<?> suspect) {}
+        @Nullable Class<?> suspect,
+        List<Class<?>> classes) {}

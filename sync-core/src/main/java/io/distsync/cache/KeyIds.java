@@ -6,6 +6,7 @@ import io.distsync.internal.cache.KeyAndValueFields;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URL;
@@ -48,7 +49,7 @@ final class KeyIds {
     private static final int MAX_DEPTH = 16;
     private static final BitSet RESERVED = "(),%".chars().collect(BitSet::new, BitSet::set, BitSet::or);
     /** Marks an object whose equals compares identities. No escaped text contains it. */
-    private static final String IDENTITY = "%!";
+    static final String IDENTITY = "%!";
 
     /** JDK types whose text identifies their value, in addition to the types of {@code java.time}. */
     private static final List<Class<?>> TEXTUAL = List.of(
@@ -66,6 +67,7 @@ final class KeyIds {
             Class.class,
             Method.class);
 
+    private final List<Class<?>> classes = new ArrayList<>();
     private boolean ambiguous;
     private boolean unstable;
     private @Nullable Class<?> suspect;
@@ -81,12 +83,26 @@ final class KeyIds {
         if (id.length() > MAX_LENGTH) {
             id = (hasIdentityEquals(id) ? IDENTITY : "") + "sha256(" + digest(id) + ")";
         }
-        return new KeyId(id, encoder.ambiguous, encoder.unstable, encoder.suspect);
+        return new KeyId(id, encoder.ambiguous, encoder.unstable, encoder.suspect, encoder.classes);
     }
 
     /** Returns whether only the id can compare the key, because its equals ignores some of its content. */
     static boolean hasIdentityEquals(String id) {
         return id.contains(IDENTITY);
+    }
+
+    /** Returns the type that an id has for each part of the class, or {@link KeyClasses#ANY} if that depends on the value. */
+    static List<String> partTypes(Class<?> type) {
+        return type.isEnum()
+                ? List.of(KeyClasses.ANY)
+                : KeyAnalysis.partClasses(type)
+                        .map(part -> Modifier.isFinal(part.getModifiers())
+                                        && !part.isEnum()
+                                        && isTextual(part)
+                                        && !part.isArray()
+                                ? part.getSimpleName()
+                                : KeyClasses.ANY)
+                        .toList();
     }
 
     static int stripe(String id, int stripes) {
@@ -104,6 +120,7 @@ final class KeyIds {
         } else if (key instanceof String text) {
             return text.isEmpty() ? "()" : escape(text);
         } else if (key instanceof Enum<?> constant) {
+            classes.add(constant.getDeclaringClass());
             return scalar(constant.getDeclaringClass().getName(), constant.name());
         } else if (key instanceof Double || key instanceof Float) { // their decimal text changed in Java 19
             return scalar(key.getClass().getSimpleName(), Double.toHexString(((Number) key).doubleValue()));
@@ -152,6 +169,7 @@ final class KeyIds {
 
     private String object(Object key, Function<@Nullable Object, String> encoder) {
         KeyAnalysis analysis = new KeyAnalysis(key);
+        classes.add(key.getClass());
         int before = identityHashes;
         String id = join(key.getClass().getName(), analysis.parts().stream().map(encoder));
         boolean hashVaries = analysis.includesHashCode() && identityHashes > before;

@@ -105,6 +105,7 @@ final class OpenCaches implements CacheStore.Listener {
         DefaultSyncCache<?, ?> cache = byStoredName.get(key.cache());
         if (cache != null) {
             cache.levels().memory.invalidate(key, position);
+            cache.keyEncoder.classes.onInvalidation(key.id());
         }
     }
 

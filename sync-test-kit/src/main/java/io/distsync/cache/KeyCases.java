@@ -2,10 +2,13 @@ package io.distsync.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.CacheStore;
 import io.distsync.cache.CacheNodes.Node;
 import io.distsync.cache.SampleKeys.Email;
 import io.distsync.cache.SampleKeys.Entity;
 import io.distsync.cache.SampleKeys.Tenant;
+import io.distsync.internal.backend.Disagreements;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -83,5 +86,27 @@ abstract class KeyCases extends CacheTestCase {
 
             eventually().until(() -> !"old".equals(reader.cache.getIfPresent(read)));
         }
+    }
+
+    record Query(long id) {}
+
+    @Test
+    @DisplayName("N19: an eviction with another version of a key class is reported")
+    void changedKeyClass() {
+        Node node = node();
+        node.cache.get(new Query(1), this::load);
+        CacheStore other =
+                ((DefaultSyncCache<?, ?>) node().cache).levels().memory.context.store();
+        String id = Query.class.getName() + "(Long(1),eu)";
+
+        other.evict(
+                List.of(new CacheStore.Address(nodes().cacheName, KeyIds.stripe(id, other.stripes()), id)),
+                Duration.ZERO);
+
+        eventually()
+                .untilAsserted(() -> assertThat(Disagreements.of(node.backend).messages())
+                        .singleElement()
+                        .asString()
+                        .contains(Query.class.getName(), "other fields", "Clear the cache"));
     }
 }
