@@ -5,6 +5,7 @@ import io.distsync.boot.internal.ProcessName;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
@@ -113,5 +114,10 @@ class RecipeConfiguration {
     @Bean
     ResourceKind syncInstanceInventory(ActiveService active, ObjectProvider<SyncRegistry> registry) {
         return registry.getIfUnique(() -> SyncRegistry.using(active.service())).inventory();
+    }
+
+    @Bean
+    StatusSection syncDeploymentSection(ActiveService active) {
+        return new DeploymentStatusSection(Disagreements.of(active.service().backend()));
     }
 }

@@ -10,6 +10,7 @@ import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncRestoreProperties;
 import io.distsync.error.SyncException;
+import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
@@ -32,6 +33,9 @@ public final class StartupRestore {
     private static final Logger log = LoggerFactory.getLogger(StartupRestore.class);
 
     private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final String REMEDY =
+            "Unset sync.restore.file, or a store that loses its data returns to this backup at the next start";
 
     private final SyncRestoreProperties properties;
     private final Path file;
@@ -91,6 +95,15 @@ public final class StartupRestore {
                         .on(log)
                         .log("The store has a complete restore, so nothing was restored. Remove sync.restore.file;"
                                 + " otherwise, a store that loses its data returns to this backup at the next start");
+                Disagreements.of(backend).add(Disagreements.Kind.RESTORE, "", "The restore is complete. " + REMEDY);
+            } else if (backend.info().serializes()) { // A store of objects is empty at every start.
+                Disagreements.of(backend)
+                        .report(
+                                Disagreements.Kind.RESTORE,
+                                "",
+                                "The store was empty, and has returned to the backup " + file
+                                        + ". If you did not intend a restore, the store has lost its data:"
+                                        + " stop all nodes, and restore the newest backup. " + REMEDY);
             }
         } catch (IOException | SyncException e) {
             throw shutdown.hasHappened() ? RestoreFailures.stopped(file, e) : RestoreFailures.of(file, e);

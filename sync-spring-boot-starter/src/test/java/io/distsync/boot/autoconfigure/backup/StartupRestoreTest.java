@@ -16,6 +16,8 @@ import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
+import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
+import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.boot.internal.restore.StartupRestore;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
@@ -42,6 +44,8 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -78,6 +82,10 @@ class StartupRestoreTest {
             return new EarlyReader(visits(service), environment.getRequiredProperty("shop.greeting"));
         }
     }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration(SyncHealthAutoConfiguration.class)
+    static class WithHealth {}
 
     private static void setLogLevel(@Nullable LogLevel level) {
         LoggingSystem logging = LoggingSystem.get(StartupRestoreTest.class.getClassLoader());
@@ -146,6 +154,26 @@ class StartupRestoreTest {
             assertThat(visit(context).value()).isEqualTo(9);
         }
         assertThat(output).containsOnlyOnce("Remove sync.restore.file");
+    }
+
+    @Test
+    void operatorsSeeTheRestoreUntilThePropertyIsRemoved(CapturedOutput output) {
+        assertThat(healthAfterStart(restore())).contains("disagreements", "has returned to the backup " + file);
+        assertThat(healthAfterStart(restore())).contains("The restore is complete. Unset sync.restore.file");
+        assertThat(healthAfterStart()).doesNotContain("disagreements");
+        assertThat(output).containsOnlyOnce("This deployment disagrees with the store");
+    }
+
+    private String healthAfterStart(String... arguments) {
+        try (var context = application()
+                .sources(WithHealth.class)
+                .initializers((GenericApplicationContext each) ->
+                        each.registerBean("ownBackend", SyncBackend.class, store::backend))
+                .run(arguments)) {
+            Health health = context.getBean(SyncHealthIndicator.class).health();
+            assertThat(health.getStatus()).isEqualTo(Status.UP);
+            return health.getDetails().toString();
+        }
     }
 
     @Test
