@@ -61,6 +61,7 @@ class ArchitectureTest {
     private static final String CONCURRENT = "io.distsync.internal.concurrent..";
     private static final String MESSAGE = "io.distsync.internal.message..";
     private static final String LOG = "io.distsync.internal.log..";
+    private static final String DEPLOYMENT = "io.distsync.internal.deployment";
     private static final String CONTEXT = "io.distsync.internal.context";
     private static final String WRITE = "io.distsync.internal.write";
     private static final String READ = "io.distsync.internal.read";
@@ -72,7 +73,7 @@ class ArchitectureTest {
 
     /** Every package that belongs to no other layer is a recipe, so that the rules apply to a new recipe at once. */
     private static final DescribedPredicate<JavaClass> RECIPES = LIBRARY.and(resideOutsideOfPackages(ENGINE))
-            .and(resideOutsideOfPackages(ROOT, "io.distsync..codec..", "io.distsync..backend.."))
+            .and(resideOutsideOfPackages(ROOT, "io.distsync..codec..", "io.distsync..backend..", DEPLOYMENT))
             .and(resideOutsideOfPackages(VERSION, TEXT, VALUE, ERROR, TIME, CONCURRENT, LOG, MESSAGE, LOGGING))
             .as("reside in a recipe");
 
@@ -229,6 +230,14 @@ class ArchitectureTest {
             .dependOnClassesThat(
                     LIBRARY.and(resideOutsideOfPackages(LOG, MESSAGE)).and(resideOutsideOfPackage(LOGGING)))
             .because("everything logs, so a dependency would create a cycle");
+
+    @ArchTest
+    static final ArchRule disagreementsKnowTheSpiOnly = noClasses()
+            .that()
+            .resideInAPackage(DEPLOYMENT)
+            .should()
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackages(DEPLOYMENT, SPI, LOG, MESSAGE, LOGGING)))
+            .because("backends, recipes and the starter all report there");
 
     @ArchTest
     static final ArchRule errorsKnowVersionsOnly = noClasses()

@@ -2,7 +2,7 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

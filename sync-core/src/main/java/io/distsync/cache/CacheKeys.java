@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
-import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.cache.KeyAndValueFields;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

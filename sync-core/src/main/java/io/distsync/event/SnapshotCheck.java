@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.event.AggregateLoader.Loaded;
-import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.distsync.job;
 
 import static io.distsync.job.JobSchedule.NEVER;
 
-import io.distsync.internal.backend.Disagreements;
 import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.job.JobRule.Facts;

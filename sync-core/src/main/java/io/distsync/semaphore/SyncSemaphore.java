@@ -9,7 +9,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.HoldOptions;

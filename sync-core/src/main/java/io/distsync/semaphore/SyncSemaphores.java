@@ -4,7 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.HoldOptions;

@@ -2,7 +2,7 @@ package io.distsync.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import java.time.DayOfWeek;
 import java.util.List;
 import java.util.stream.Stream;

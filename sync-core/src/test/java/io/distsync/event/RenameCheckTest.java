@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.election.SyncElections;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.HashSet;

@@ -10,7 +10,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
 import io.distsync.event.Accounts.Event;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;

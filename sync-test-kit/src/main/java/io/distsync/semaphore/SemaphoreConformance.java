@@ -12,7 +12,7 @@ import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.QueueEntry;
 import io.distsync.lease.HoldStatus;

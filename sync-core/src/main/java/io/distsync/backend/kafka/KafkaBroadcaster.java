@@ -5,7 +5,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Broadcaster;
 import io.distsync.backend.redis.Outbox;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

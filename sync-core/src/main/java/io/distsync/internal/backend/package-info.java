@@ -1,4 +1,4 @@
-/** Formats and reports that the library's backends share. This package is not part of the public API. */
+/** Formats that several of the library's backends store or send. This package is not part of the public API. */
 @NullMarked
 package io.distsync.internal.backend;
 

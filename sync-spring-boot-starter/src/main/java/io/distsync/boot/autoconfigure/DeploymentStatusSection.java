@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.distsync.boot.internal.ProcessName;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;

@@ -10,7 +10,7 @@ import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncRestoreProperties;
 import io.distsync.error.SyncException;
-import io.distsync.internal.backend.Disagreements;
+import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;

@@ -1,4 +1,4 @@
-package io.distsync.internal.backend;
+package io.distsync.internal.deployment;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.log.LogEvent;
