@@ -43,10 +43,10 @@ public final class TopicOwner {
         /** The reset between tests keeps the topics. Use it if the running application depends on their entries. */
         KEPT_ON_RESET,
 
-        /** A write coordinates nodes, so it causes a warning if the application has not set {@code sync.mode}. */
+        /** A write coordinates nodes, so it warns about a missing {@code sync.mode} even in a topic of the library. */
         COORDINATES_BY_WRITING,
 
-        /** A subscription expects the writes of other processes, so it causes the same warning. */
+        /** A subscription expects the writes of other processes. The same warning does not depend on this trait. */
         COORDINATES_BY_FOLLOWING;
 
         /** Returns whether the topic has an owner that has declared this trait. */

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.CacheStore;
@@ -19,22 +20,29 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the local backend of an application that has not set {@code sync.mode}, and warns at the first attempt to
- * coordinate with other nodes. Annotations, recipes and adapters make that attempt with a commit, and the import of the
- * configuration follows its topic.
+ * Wraps the local backend of an application that has not set {@code sync.mode}, and warns at the first use of each kind of
+ * topic. Each recipe is one kind, and all states and maps together are another.
  */
 final class DefaultModeBackend implements SyncBackend {
 
     private static final Logger log = LoggerFactory.getLogger(DefaultModeBackend.class);
 
+    /** The library uses these topics by itself, or for a recipe whose main topic causes the warning. */
+    private static final List<String> BOOKKEEPING =
+            List.of("sync.", "held:", "queue-notices:", "projection:", "readmodel:");
+
+    /** Counters are ordinary topics without an owner. */
+    private static final String COUNTERS = "counter:";
+
     private final SyncBackend backend;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     DefaultModeBackend(SyncBackend backend) {
         this.backend = backend;
@@ -42,27 +50,46 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        if (!warned.get() && Trait.COORDINATES_BY_WRITING.appliesTo(commit.topic())) {
+        if (Trait.COORDINATES_BY_WRITING.appliesTo(commit.topic())) {
             warnOnce(commit.topic());
+        } else {
+            used(commit.topic());
         }
         return backend.commit(commit);
     }
 
+    private void used(String topic) {
+        for (String prefix : BOOKKEEPING) {
+            if (topic.startsWith(prefix)) {
+                return;
+            }
+        }
+        warnOnce(topic);
+    }
+
     private void warnOnce(String topic) {
-        if (warned.compareAndSet(false, true)) {
+        String kind = kindOf(topic);
+        if (!warned.contains(kind) && warned.add(kind)) {
             LogEvent.MODE_NOT_SET
                     .on(log)
                     .log(
                             "'{}' exists only in this process, because sync.mode is not set. Each instance of the"
-                                    + " application has its own locks, permits, leaders, shards, registry and"
-                                    + " configuration. Set sync.mode to jdbc, redis, kafka or raft, or to local if only one"
-                                    + " instance runs",
+                                    + " application has its own states, counters, events, locks and leaders, and loses"
+                                    + " them when it stops. Set sync.mode to jdbc, redis, kafka or raft, or to local"
+                                    + " if this is intended",
                             topic);
         }
     }
 
+    private static String kindOf(String topic) {
+        return topic.startsWith(COUNTERS)
+                ? COUNTERS
+                : TopicOwner.of(topic).map(TopicOwner::prefix).orElse("");
+    }
+
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
+        used(topic);
         return backend.read(topic, selection);
     }
 
@@ -73,9 +100,7 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        if (Trait.COORDINATES_BY_FOLLOWING.appliesTo(topic)) {
-            warnOnce(topic);
-        }
+        used(topic);
         return backend.follow(topic, after, scope, listener);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncLocked;
@@ -13,8 +14,12 @@ import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
+import io.distsync.counter.SyncCounters;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
@@ -85,7 +90,7 @@ class StartupReportTest {
 
     @Test
     void unusedStarterLogsOneLine(CapturedOutput output) {
-        runner.run(context -> context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment));
+        runner.run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll())
                 .containsOnlyOnce("Using mode local with the store in the memory of this process and no prefix")
@@ -119,10 +124,34 @@ class StartupReportTest {
             assertThat(output).doesNotContain(NO_MODE);
             use(recipe, context);
             await().atMost(Duration.ofSeconds(20)).until(() -> output.getAll().contains(NO_MODE));
-            use("annotation", context);
         });
 
         assertThat(output.getAll()).containsOnlyOnce(NO_MODE);
+    }
+
+    @Test
+    void eachKindOfTopicWarnsOnceWithoutAMode(CapturedOutput output) {
+        runner.run(context -> {
+            SyncService service = context.getBean(SyncService.class);
+            for (String name : List.of("a", "b")) {
+                service.fetchLatest(Topic.of(name, String.class));
+                context.getBean(SyncCounters.class).counter(name).add(1);
+                context.getBean(SyncLocks.class)
+                        .tryLock(name, Duration.ZERO)
+                        .orElseThrow()
+                        .close();
+                try (EventStore<AppState> events = EventStore.open(
+                        service, name, EventTypes.of(AppState.class).with("state", AppState.class))) {
+                    events.append("stream", Expected.any(), List.of(new AppState(1, "")));
+                }
+            }
+        });
+
+        assertThat(output.getAll()
+                        .lines()
+                        .filter(line -> line.contains(NO_MODE))
+                        .map(line -> line.split("'", -1)[1]))
+                .containsExactly("a", "counter:a", "lock:a", "events:a");
     }
 
     @Test
