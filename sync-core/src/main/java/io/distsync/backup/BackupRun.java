@@ -139,8 +139,10 @@ final class BackupRun {
                 return copy.apply(attempt);
             } catch (OvertakenException e) {
                 if (attempt == ATTEMPTS - 1) {
-                    throw new NotAppliedException("the backup failed after " + ATTEMPTS + " attempts, because "
-                            + e.getMessage() + "; repeat it while the store is less busy");
+                    throw NotAppliedException.transientFailure(
+                            "the backup failed after " + ATTEMPTS + " attempts, because " + e.getMessage()
+                                    + "; repeat it while the store is less busy",
+                            null);
                 }
                 log.debug("The backup reads again, because {}", e.getMessage());
                 writer.discardFrom(first);

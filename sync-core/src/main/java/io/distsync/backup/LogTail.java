@@ -87,7 +87,7 @@ final class LogTail implements AutoCloseable {
             return item.change();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new DeadlineExceededException("the thread was interrupted");
+            throw new DeadlineExceededException("the thread was interrupted", e);
         }
     }
 

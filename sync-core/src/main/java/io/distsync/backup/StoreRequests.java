@@ -155,7 +155,7 @@ final class StoreRequests implements AutoCloseable {
 
     static void requireUninterrupted() {
         if (Thread.currentThread().isInterrupted()) {
-            throw new DeadlineExceededException("the thread was interrupted");
+            throw new DeadlineExceededException("the thread was interrupted", new InterruptedException());
         }
     }
 

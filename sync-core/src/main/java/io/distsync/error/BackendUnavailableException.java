@@ -31,4 +31,9 @@ public final class BackendUnavailableException extends NotAppliedException {
     public boolean isBusy() {
         return busy;
     }
+
+    @Override
+    public boolean isTransient() {
+        return true;
+    }
 }

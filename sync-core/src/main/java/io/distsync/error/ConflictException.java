@@ -19,4 +19,9 @@ public final class ConflictException extends NotAppliedException {
     public Version current() {
         return current;
     }
+
+    @Override
+    public boolean isTransient() {
+        return true;
+    }
 }

@@ -14,4 +14,9 @@ public final class DeadlineExceededException extends NotAppliedException {
     public DeadlineExceededException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    @Override
+    public boolean isTransient() {
+        return !(getCause() instanceof InterruptedException);
+    }
 }

@@ -148,7 +148,10 @@ final class JoinedCalls {
             commitsByTopic.forEach(
                     (topic, commits) -> commits.retainThrough(headOf(topic).link()));
         } catch (NotAppliedException e) {
-            throw new NotAppliedException("the transaction has failed and cannot commit: " + e.getMessage(), e);
+            String message = "the transaction has failed and cannot commit: " + e.getMessage();
+            throw e.isTransient()
+                    ? NotAppliedException.transientFailure(message, e)
+                    : new NotAppliedException(message, e);
         }
         phase = Phase.VERIFIED;
     }

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -218,6 +219,7 @@ class MergeTest {
     private static void assertRefused(ThrowingCallable update, String property) {
         assertThatThrownBy(update)
                 .isExactlyInstanceOf(NotAppliedException.class)
+                .matches(failure -> !SyncException.isRetryable(failure), "permanent")
                 .hasMessageContaining(property + "'")
                 .hasMessageNotContaining("secret");
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.registry.ServiceInstance;
 import java.math.BigInteger;
@@ -71,6 +72,7 @@ class StoredFormTest {
             String stored = "{\"limit\":1,\"owner\":null,\"groups\":[{\"name\":\"a\",\"x\":1},{\"name\":\"b\"}]}";
             assertThatThrownBy(() -> update(stored, new Settings(1, null, List.of(new Owner("c"), new Owner("b")))))
                     .isExactlyInstanceOf(NotAppliedException.class)
+                    .matches(failure -> !SyncException.isRetryable(failure), "permanent")
                     .hasMessageContaining("groups[0].x");
         }
 

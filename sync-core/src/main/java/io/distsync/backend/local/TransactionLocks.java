@@ -24,8 +24,10 @@ final class TransactionLocks {
         try {
             for (CountDownLatch other; (other = releases.putIfAbsent(lock, own)) != null; ) {
                 if (!other.await(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                    throw new NotAppliedException("another transaction has locked topic '" + lock.topic()
-                            + "' for more than " + MAX_WAIT_SECONDS + " seconds; this may be a deadlock");
+                    throw NotAppliedException.transientFailure(
+                            "another transaction has locked topic '" + lock.topic() + "' for more than "
+                                    + MAX_WAIT_SECONDS + " seconds; this may be a deadlock",
+                            null);
                 }
             }
         } catch (InterruptedException e) {

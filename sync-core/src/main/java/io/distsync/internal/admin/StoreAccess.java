@@ -136,7 +136,8 @@ public final class StoreAccess {
         Commit commit = new Commit(topic, request, known, checks, mutations, Selection.none(), options);
         CommitResult result = await(backend.commit(commit), OutcomeUnknownException::new);
         if (result instanceof CommitResult.TooOld) {
-            throw new NotAppliedException("topic '" + topic + "' has changed too often since it was read; try again");
+            throw NotAppliedException.transientFailure(
+                    "topic '" + topic + "' has changed too often since it was read; try again", null);
         }
         return result instanceof CommitResult.Committed;
     }

@@ -99,6 +99,12 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.circuit.open",
             Level.WARN,
             "calls fail fast; the store did not respond, or the circuit was opened manually"),
+    LISTENER_NOT_CALLED(
+            "sync.listener.not_called",
+            Level.WARN,
+            "a `@SyncListener` method cannot receive changes; the line gives the remedy"),
+    STATE_LISTENER_ON_MAP(
+            "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),
@@ -127,7 +133,11 @@ public enum LogEvent implements DocumentedLogEvent {
     MODE_NOT_SET(
             "sync.startup.mode_not_set",
             Level.WARN,
-            "a lock, semaphore, election, shard group, registration or `sync:` import is used without `sync.mode`, so no other instance sees it"),
+            "a state, map or recipe is used without `sync.mode`, so no other instance sees it"),
+    UNKNOWN_OUTCOME_RETRIED(
+            "sync.retry.unknown_outcome",
+            Level.WARN,
+            "`@Retryable` repeats a method whose write may have been applied"),
     SETTINGS_IGNORED("sync.startup.settings_ignored", Level.WARN, "these `sync.*` settings have no effect"),
     JSON_LIBRARY_DISPLACED(
             "sync.startup.json_library_displaced",

@@ -273,7 +273,7 @@ public final class LockRequest {
         String cause = "the store did not reply within " + Text.of(deadlines.replyTimeout());
         result.completeExceptionally(
                 abandon()
-                        ? new NotAppliedException(cause + "; " + this + " was not requested")
+                        ? NotAppliedException.transientFailure(cause + "; " + this + " was not requested", null)
                         : outcomeUnknown(cause));
     }
 

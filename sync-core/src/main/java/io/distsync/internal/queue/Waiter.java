@@ -5,6 +5,7 @@ import io.distsync.MapPage;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.queue.QueueRule.Position;
 import io.distsync.internal.queue.QueueRule.Step;
@@ -172,10 +173,13 @@ public abstract class Waiter {
             request.endAsBusy();
             return;
         }
-        request.fail(new NotAppliedException(
-                "the store did not report within " + Text.of(request.deadlines().replyTimeout()) + " whether " + request
-                        + " is free; it was not acquired",
-                readFailure != null ? readFailure : new TimeoutException("no reply from the store yet")));
+        String message = "the store did not report within "
+                + Text.of(request.deadlines().replyTimeout()) + " whether " + request + " is free; it was not acquired";
+        Throwable cause = readFailure != null ? readFailure : new TimeoutException("no reply from the store yet");
+        request.fail(
+                readFailure == null || SyncException.isRetryable(cause)
+                        ? NotAppliedException.transientFailure(message, cause)
+                        : new NotAppliedException(message, cause));
     }
 
     /** Starts the timer for the deadlines and for fallback polling, which reads the queue once per lease. */

@@ -11,4 +11,9 @@ public final class NoInstanceException extends NotAppliedException {
     public NoInstanceException(String message) {
         super(message);
     }
+
+    @Override
+    public boolean isTransient() {
+        return true;
+    }
 }

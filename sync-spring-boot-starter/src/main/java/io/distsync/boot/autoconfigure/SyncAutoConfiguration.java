@@ -46,6 +46,7 @@ import org.springframework.context.annotation.Import;
 @Import({
     BeanNameCheck.class,
     FixedSettings.class,
+    RetryCheck.class,
     JacksonCodecConfiguration.class,
     ModeConfiguration.class,
     RecipeConfiguration.class,

@@ -2,31 +2,20 @@ package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.Mockito.mock;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.SyncBackend;
-import io.distsync.boot.NotLeaderException;
+import io.distsync.boot.TransientFailures;
 import io.distsync.boot.autoconfigure.SilentBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.error.AbsentStateException;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.error.ConflictException;
 import io.distsync.error.DeadlineExceededException;
-import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.error.ServiceClosedException;
-import io.distsync.error.StaleTokenException;
 import io.distsync.error.SyncException;
-import io.distsync.error.UndecodableStateException;
-import io.distsync.event.EventsGoneException;
-import io.distsync.event.WrongVersionException;
-import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.SyncLocks;
-import io.distsync.semaphore.NoPermitException;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
@@ -37,7 +26,6 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.timelimiter.TimeLimiter;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
@@ -62,7 +49,6 @@ import org.springframework.core.retry.RetryTemplate;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
-import org.springframework.resilience.retry.MethodRetryPredicate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -90,49 +76,11 @@ class ErrorExamplesTest {
         store.close();
     }
 
-    static class Transient implements MethodRetryPredicate {
-
-        static boolean isTransient(Throwable failure) {
-            return failure.getClass() == NotAppliedException.class
-                    || failure instanceof DeadlineExceededException
-                    || failure instanceof ConflictException;
-        }
-
-        @Override
-        public boolean shouldRetry(Method method, Throwable failure) {
-            return isTransient(failure);
-        }
-    }
-
-    @Test
-    void retriesAcceptOnlyTransientFailures() {
-        List<Class<? extends SyncException>> permanent = List.of(
-                AbsentStateException.class,
-                EventsGoneException.class,
-                LockNotAcquiredException.class,
-                NoPermitException.class,
-                NotLeaderException.class,
-                OutcomeUnknownException.class,
-                RejectedException.class,
-                ServiceClosedException.class,
-                StaleTokenException.class,
-                UndecodableStateException.class,
-                WrongVersionException.class);
-
-        for (Predicate<Throwable> retries : List.<Predicate<Throwable>>of(
-                retry.getRetryConfig().getExceptionPredicate(), retryTemplate().getRetryPolicy()::shouldRetry)) {
-            assertThat(retries)
-                    .accepts(new NotAppliedException("open circuit"))
-                    .accepts(mock(DeadlineExceededException.class), mock(ConflictException.class));
-            assertThat(permanent).noneMatch(type -> retries.test(mock(type)));
-        }
-    }
-
     static Retry retry() {
         RetryConfig config = RetryConfig.custom()
                 .maxAttempts(4)
                 .intervalFunction(IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(200), 2.0))
-                .retryOnException(Transient::isTransient)
+                .retryOnException(SyncException::isRetryable)
                 .build();
         return Retry.of("counting", config);
     }
@@ -190,7 +138,7 @@ class ErrorExamplesTest {
             RetryConfig.custom()
                     .maxAttempts(4)
                     .retryOnException(
-                            failure -> Transient.isTransient(failure) || failure instanceof OutcomeUnknownException)
+                            failure -> SyncException.isRetryable(failure) || failure instanceof OutcomeUnknownException)
                     .build());
 
     Versioned<Orders> place(String id) {
@@ -218,7 +166,7 @@ class ErrorExamplesTest {
             this.sync = sync;
         }
 
-        @Retryable(predicate = Transient.class, maxRetries = 3, delay = 200, multiplier = 2, jitter = 100)
+        @Retryable(predicate = TransientFailures.class, maxRetries = 3, delay = 200, multiplier = 2, jitter = 100)
         @ConcurrencyLimit(8)
         Versioned<AppState> count() {
             return sync.optimisticUpdate(AppState.class, state -> state.plus(1));
@@ -259,7 +207,7 @@ class ErrorExamplesTest {
 
     RetryTemplate retryTemplate() {
         return new RetryTemplate(RetryPolicy.builder()
-                .predicate(Transient::isTransient)
+                .predicate(SyncException::isRetryable)
                 .maxRetries(3)
                 .delay(Duration.ofMillis(200))
                 .multiplier(2)

@@ -155,7 +155,7 @@ final class CircuitBreakerBackend implements SyncBackend {
     private NotAppliedException circuitOpenException() {
         Instant unused = openSince();
         Outage current = outage.get();
-        return new NotAppliedException(
+        return NotAppliedException.transientFailure(
                 "circuit breaker '" + breaker.getName() + "' is open"
                         + (current == null ? "" : ": the store has not responded since " + current.since)
                         + "; nothing was sent",

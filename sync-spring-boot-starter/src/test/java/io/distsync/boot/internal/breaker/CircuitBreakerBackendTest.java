@@ -20,6 +20,7 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.SyncException;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -102,7 +103,8 @@ class CircuitBreakerBackendTest {
         open(CircuitBreakerBackendTest::unavailable);
         assertThatThrownBy(() -> commit().toCompletableFuture().join())
                 .cause()
-                .isExactlyInstanceOf(NotAppliedException.class);
+                .isExactlyInstanceOf(NotAppliedException.class)
+                .matches(SyncException::isRetryable);
     }
 
     @Test
