@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Backend.class,
     SyncTestKit.Elections.class,
     SyncTestKit.Registry.class,
+    SyncTestKit.FirstReads.class,
     SyncTestKit.Events.class,
     SyncTestKit.Shards.class,
     SyncTestKit.Jobs.class

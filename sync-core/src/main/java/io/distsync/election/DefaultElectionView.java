@@ -7,10 +7,12 @@ import io.distsync.MapListener;
 import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.backend.Subscription;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** An election view that reads the leader from a replica of the election's topic. */
@@ -34,6 +36,16 @@ final class DefaultElectionView implements ElectionView {
     }
 
     @Override
+    public CompletableFuture<ElectionView> whenLoaded() {
+        return FirstLoad.of(replica).whenLoaded(this);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return FirstLoad.of(replica).isLoaded();
+    }
+
+    @Override
     public FeedStatus status() {
         return replica.status();
     }
@@ -43,7 +55,7 @@ final class DefaultElectionView implements ElectionView {
     }
 
     ElectionStatus electionStatus() {
-        return new ElectionStatus(election, leader().orElse(null), null);
+        return new ElectionStatus(election, isLoaded() ? leader().orElse(null) : null, null);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
@@ -121,10 +122,12 @@ final class ElectionTopic {
 
     // --- reading ----------------------------------------------------------------------------------------------------
 
-    /** Returns the last known leader, or {@code null} if there is none. Any thread may call this method. */
+    /** Returns the last known leader, or {@code null} if there is none. Any thread may call this method, which never waits. */
     @Nullable
     Leader leader() {
-        return replica.get(Succession.LEADER).map(Leader::of).orElse(null);
+        return FirstLoad.of(replica).isLoaded()
+                ? replica.get(Succession.LEADER).map(Leader::of).orElse(null)
+                : null;
     }
 
     /** Returns the known entries, or {@code null} if they are older than the last commit. */

@@ -1,5 +1,6 @@
 package io.distsync.testkit;
 
+import io.distsync.FirstReadConformance;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
 import io.distsync.admin.AuditConformance;
@@ -126,6 +127,20 @@ public abstract class SyncTestKit {
     /** The suite of shared configuration, with the tag {@code configuration}. */
     @Nested
     public class Configuration extends ConfigConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /**
+     * The suite of the first reads of the recipes' views, with the tag {@code first-reads}.
+     *
+     * @since 0.3.0
+     */
+    @Nested
+    public class FirstReads extends FirstReadConformance {
+
         @Override
         protected ServiceFixture createFixture() {
             return serviceFixture();

@@ -1,5 +1,6 @@
 package io.distsync.internal.context;
 
+import io.distsync.MapReplica;
 import io.distsync.backend.BackendInfo;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.EventLoops;
@@ -43,6 +44,13 @@ public final class FirstLoad {
 
     private static final int MAX_REPORTED_VIEWS = 100;
 
+    /** A view of the service on which a recipe builds its own view. */
+    public interface Holder {
+
+        /** Returns the wait of the view's reads. */
+        FirstLoad firstLoad();
+    }
+
     /** The reasons for a read of a view that has not loaded. */
     private enum Reason {
         EVENT_LOOP("an event loop must not wait. Open the view asynchronously, and read it when the future completes"),
@@ -83,6 +91,11 @@ public final class FirstLoad {
         this.context = context;
         this.kind = kind;
         this.name = name;
+    }
+
+    /** Returns the wait of a replica that a service has opened. */
+    public static FirstLoad of(MapReplica<?> replica) {
+        return ((Holder) replica).firstLoad();
     }
 
     /** Reports that the view shows contents from the store. Further calls have no effect. */

@@ -7,6 +7,7 @@ import io.distsync.SyncStatus;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
 import java.time.Instant;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A handle on the entries of a {@link Replica}. It owns the listeners that were added through it. */
-final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
+final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, FirstLoad.Holder {
 
     private final Replica<V> replica;
     private final ServiceContext context;
@@ -52,6 +53,11 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
     public Version version() {
         replica.firstLoad().await();
         return replica.position();
+    }
+
+    @Override
+    public FirstLoad firstLoad() {
+        return replica.firstLoad();
     }
 
     CompletableFuture<MapReplica<V>> whenLoaded() {

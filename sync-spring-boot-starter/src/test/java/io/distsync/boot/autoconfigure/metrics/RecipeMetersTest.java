@@ -2,22 +2,37 @@ package io.distsync.boot.autoconfigure.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
+import io.distsync.backend.Subscription;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
+import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
+import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
+import io.distsync.election.SyncElections;
 import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphores;
+import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.search.MeterNotFoundException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -116,6 +131,32 @@ class RecipeMetersTest {
                     .untilAsserted(
                             () -> assertThat(instances("orders", "draining")).isZero());
         });
+    }
+
+    @Test
+    @Timeout(60)
+    @DisplayName("F28: meters and the endpoint do not wait for a view")
+    void monitoringDoesNotWaitForAView() {
+        SyncBackend silent = mock(SyncBackend.class, delegatesTo(LocalSyncBackend.create()));
+        Subscription nothing = () -> {};
+        doReturn(nothing).when(silent).follow(any(), any(), any(), any());
+        runner.withConfiguration(AutoConfigurations.of(
+                        EndpointAutoConfiguration.class,
+                        SyncListenerAutoConfiguration.class,
+                        SyncEndpointAutoConfiguration.class))
+                .withPropertyValues("sync.timeout=1h", "management.endpoints.web.exposure.include=sync")
+                .withBean(SyncBackend.class, () -> silent)
+                .run(context -> {
+                    context.getBean(SyncRegistry.class).instances("orders");
+                    context.getBean(SyncElections.class).observe("importer");
+
+                    meters.forEachMeter(meter -> meter.measure().forEach(Measurement::getValue));
+                    var shown = context.getBean(SyncEndpoint.class).service(null, null);
+
+                    assertThat(instances("orders", "up")).isNaN();
+                    assertThat(shown.services()).hasSize(1);
+                    assertThat(shown.elections()).hasSize(1);
+                });
     }
 
     private double instances(String service, String status) {
