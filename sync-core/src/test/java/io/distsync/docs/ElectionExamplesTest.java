@@ -25,12 +25,13 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples in docs/recipes/elections.md. */
 class ElectionExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final Importer importer = new Importer();
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     private static final class Importer {
@@ -70,6 +71,8 @@ class ElectionExamplesTest {
         });
 
         await().until(candidacy::isLeader);
+        assertThat(cluster.node(SyncElections::using).observe("importer").leader())
+                .isPresent();
         elections.close();
         assertThat(importer.calls).containsExactly("start importer", "stop");
     }
@@ -103,6 +106,8 @@ class ElectionExamplesTest {
             candidacy.close();
         }
         assertThat(importer.calls).last().isEqualTo("stop");
+        assertThat(cluster.node(SyncElections::using).observe("importer").leader())
+                .isEmpty();
     }
 
     @Test
@@ -115,6 +120,8 @@ class ElectionExamplesTest {
         try (SyncElections elections = SyncElections.using(service)) {
             Candidacy candidacy = elections.join("importer", primary, new ImportLoop(importer));
             await().until(candidacy::isLeader);
+            assertThat(cluster.node(SyncElections::using).observe("importer").leader())
+                    .isPresent();
         }
     }
 
@@ -131,21 +138,23 @@ class ElectionExamplesTest {
                 // a newer leader has already written
             }
             assertThat(written.isCommitted()).isTrue();
+            assertThat(cluster.stored(map)).containsEntry("position", "4711");
         }
     }
 
     @Test
     void observe() {
-        try (SyncElections elections =
-                SyncElections.builder(service).owner("host-1").build()) {
+        Candidacy candidacy = cluster.node(
+                        node -> SyncElections.builder(node).owner("host-1").build())
+                .join("importer", new ImportLoop(importer));
+        await().until(candidacy::isLeader);
+
+        try (SyncElections elections = SyncElections.using(service)) {
             ElectionView view = elections.observe("importer");
             Optional<Leader> leader = view.leader();
             view.onChange(now -> System.out.println("importer: " + now.map(Leader::owner)));
 
-            assertThat(leader).isEmpty();
-            Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
-            await().until(() -> view.leader().map(Leader::owner).equals(Optional.of("host-1")));
-            candidacy.close();
+            assertThat(leader).map(Leader::owner).contains("host-1");
         }
     }
 }

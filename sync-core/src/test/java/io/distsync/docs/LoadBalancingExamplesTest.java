@@ -3,6 +3,7 @@ package io.distsync.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.registry.ServiceInstance;
+import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.registry.balance.Candidates;
 import io.distsync.registry.balance.JobCounts;
@@ -11,17 +12,29 @@ import io.distsync.registry.balance.OutlierOptions;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples in docs/recipes/load-balancing.md. */
 class LoadBalancingExamplesTest {
 
-    private final AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>(
-            List.of(ServiceInstance.of("orders", "10.0.0.1", 8080), ServiceInstance.of("orders", "10.0.0.2", 8080)));
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncRegistry registry = cluster.node(SyncRegistry::using);
+
+    @BeforeEach
+    void registerOnAnotherNode() {
+        SyncRegistry other = cluster.node(SyncRegistry::using);
+        other.register(ServiceInstance.of("orders", "10.0.0.1", 8080));
+        other.register(ServiceInstance.of("orders", "10.0.0.2", 8080));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
 
     private String get(ServiceInstance instance) throws IOException {
         if (instance.port() == 0) {
@@ -36,7 +49,8 @@ class LoadBalancingExamplesTest {
 
     @Test
     void call() throws IOException {
-        Balancer balancer = Balancer.of(instances::get, LoadBalancer.powerOfTwoChoices(JobCounts.inProcess()));
+        Balancer balancer =
+                Balancer.of(registry.instances("orders")::all, LoadBalancer.powerOfTwoChoices(JobCounts.inProcess()));
         String order = balancer.call(instance -> get(instance));
 
         assertThat(order).startsWith("10.0.0.");
@@ -44,7 +58,7 @@ class LoadBalancingExamplesTest {
 
     @Test
     void attempt() {
-        Balancer balancer = Balancer.of(instances::get, LoadBalancer.consistentHash());
+        Balancer balancer = Balancer.of(registry.instances("orders")::all, LoadBalancer.consistentHash());
         Optional<CompletableFuture<String>> order = balancer.begin("order:42")
                 .map(attempt -> getAsync(attempt.instance()).whenComplete((response, failure) -> {
                     if (failure == null) {
@@ -65,8 +79,8 @@ class LoadBalancingExamplesTest {
                 .withEjection(Duration.ofSeconds(10), Duration.ofMinutes(2))
                 .withMaximumEjectedPercent(30)
                 .withFailures(e -> e instanceof IOException);
-        Balancer balancer =
-                Balancer.of(instances::get, LoadBalancer.weightedRoundRobin(), outliers, TimeSource.system());
+        Balancer balancer = Balancer.of(
+                registry.instances("orders")::all, LoadBalancer.weightedRoundRobin(), outliers, TimeSource.system());
 
         assertThat(balancer.choose()).isNotNull();
         assertThat(balancer.ejections()).isEmpty();
@@ -75,7 +89,8 @@ class LoadBalancingExamplesTest {
     @Test
     void strategyWorksWithoutABalancer() {
         LoadBalancer strategy = LoadBalancer.consistentHash();
-        Candidates candidates = Candidates.of(instances.get()); // once for each list, not for each call
+        Candidates candidates =
+                Candidates.of(registry.instances("orders").all()); // once for each list, not for each call
         ServiceInstance instance = strategy.choose(candidates, "order:42");
 
         assertThat(instance).isEqualTo(strategy.choose(candidates, "order:42"));

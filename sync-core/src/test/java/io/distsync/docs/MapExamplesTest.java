@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,12 +31,13 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples in docs/state/maps.md. {@link DocumentationTest} checks that both copies match. */
 class MapExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final List<Object> shown = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     @Test
@@ -51,7 +53,7 @@ class MapExamplesTest {
                 .add("bob", 10));
 
         assertThat(transfer.isCommitted()).isTrue();
-        assertThat(accounts.get("bob").orElseThrow().value()).isEqualTo(15L);
+        assertThat(cluster.stored(accounts)).isEqualTo(Map.of("alice", 90L, "bob", 15L));
     }
 
     @Test
@@ -68,6 +70,7 @@ class MapExamplesTest {
         }
 
         assertThat(shown).hasSize(1).first().asString().endsWith("is first");
+        assertThat(cluster.stored(queue).values()).containsExactly("me");
     }
 
     @Test
@@ -79,6 +82,7 @@ class MapExamplesTest {
                 documents.commit(commit -> commit.fence("lock:report", token).put("report", "v2"));
 
         assertThat(written.isCommitted()).isTrue();
+        assertThat(cluster.stored(documents)).containsEntry("report", "v2");
     }
 
     @Test
@@ -92,13 +96,14 @@ class MapExamplesTest {
         }
 
         assertThat(gone).isEmpty();
+        assertThat(cluster.stored(instances)).containsOnlyKeys("node-1");
     }
 
     @Test
     void pages() {
         SyncMap<String> instances = service.map(Topic.of("instances", String.class));
-        instances.put("eu/1", "10.0.0.1:8080");
-        instances.put("us/1", "10.1.0.1:8080");
+        cluster.node().map(instances.topic()).put("eu/1", "10.0.0.1:8080");
+        cluster.node().map(instances.topic()).put("us/1", "10.1.0.1:8080");
 
         MapPage<String> page = instances.read(Selection.first("eu/", 100));
         for (MapEntry<String> entry : page.entries()) {
@@ -113,7 +118,7 @@ class MapExamplesTest {
         SyncMap<String> orders = service.map(Topic.of("orders", String.class));
         orders.put("1", "ordered");
         Version checkpoint = orders.put("1", "paid").version();
-        orders.put("1", "shipped");
+        cluster.node().map(orders.topic()).put("1", "shipped");
 
         Subscription following = orders.follow(Scope.log(), checkpoint, new MapListener<String>() {
             @Override
@@ -142,7 +147,7 @@ class MapExamplesTest {
         Subscription subscription =
                 orders.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
 
-        orders.put("later", "ordered");
+        cluster.node().map(orders.topic()).put("later", "ordered");
         await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("later"));
         subscription.close();
         assertThat(shown).containsExactly("later");
@@ -151,7 +156,7 @@ class MapExamplesTest {
     @Test
     void replicas() {
         SyncMap<String> instances = service.map(Topic.of("instances", String.class));
-        instances.put("node-1", "10.0.0.1:8080");
+        cluster.node().map(instances.topic()).put("node-1", "10.0.0.1:8080");
 
         try (MapReplica<String> replica = instances.replica()) {
             Optional<Versioned<String>> known = replica.get("node-1");
@@ -159,7 +164,7 @@ class MapExamplesTest {
             show(replica.entries().size() + " entries at " + replica.version());
         }
 
-        assertThat(shown).hasSize(2);
+        assertThat(shown).hasSize(2).startsWith("10.0.0.1:8080");
     }
 
     private void show(Object value) {

@@ -31,14 +31,15 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples of docs/recipes/shards.md that need no Spring. */
 class ShardExamplesTest {
 
-    private final SyncService sync = SyncService.local();
-    private final SyncShards shards = SyncShards.builder(sync).owner("b").build();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService sync = cluster.node();
+    private final SyncShards shards = SyncShards.using(sync);
     private final Set<Integer> polled = ConcurrentHashMap.newKeySet();
 
     @AfterEach
     void close() {
         shards.close();
-        sync.close();
+        cluster.close();
     }
 
     @Test
@@ -54,6 +55,7 @@ class ShardExamplesTest {
 
         eventually().until(() -> polled.size() == 16);
         assertThat(tenants.owned()).hasSize(16);
+        assertThat(cluster.node(SyncShards::using).observe("tenants").owners()).hasSize(16);
     }
 
     private void pollOutbox(int shard, Duration timeout) {
@@ -77,7 +79,7 @@ class ShardExamplesTest {
         });
 
         assertThat(ran).isTrue();
-        assertThat(offsets.get("tenant-42")).isPresent();
+        assertThat(cluster.stored(offsets)).containsEntry("tenant-42", 7L);
     }
 
     @Test
@@ -85,20 +87,25 @@ class ShardExamplesTest {
     void routing() {
         try (SyncRegistry registry = SyncRegistry.using(sync)) {
             Stream.of("a", "b", "c")
-                    .forEach(id -> registry.register(
-                            ServiceInstance.of("billing", "127.0.0.1", 0).withId(id)));
+                    .forEach(id -> cluster.node(SyncRegistry::using)
+                            .register(ServiceInstance.of("billing", "127.0.0.1", 0)
+                                    .withId(id)));
+            ShardGroup member = cluster.node(
+                            node -> SyncShards.builder(node).owner("b").build())
+                    .join("tenants", 16);
+            eventually().until(() -> member.owns("tenant-42"));
+
             ShardView tenants = shards.observe("tenants");
             Balancer owners = Balancer.of(registry.instances("billing")::all, tenants.loadBalancer());
-            eventually().until(() -> registry.instances("billing").all().size() == 3);
-            assertThatThrownBy(() -> owners.call("tenant-42", this::fetchInvoice))
-                    .isInstanceOf(NoInstanceException.class);
-            assertThatIllegalArgumentException().isThrownBy(owners::choose);
-            shards.join("tenants", 16);
-            eventually().until(() -> tenants.owner("tenant-42").isPresent());
 
             String invoice = owners.call("tenant-42", instance -> fetchInvoice(instance));
 
             assertThat(invoice).isEqualTo("b");
+            assertThatIllegalArgumentException().isThrownBy(owners::choose);
+            member.close();
+            eventually().until(() -> tenants.owner("tenant-42").isEmpty());
+            assertThatThrownBy(() -> owners.call("tenant-42", this::fetchInvoice))
+                    .isInstanceOf(NoInstanceException.class);
         }
     }
 

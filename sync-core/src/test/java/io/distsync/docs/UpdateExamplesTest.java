@@ -34,12 +34,13 @@ import org.junit.jupiter.api.Test;
  */
 class UpdateExamplesTest {
 
-    private final SyncService service = SyncService.local();
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
     private final List<Object> shown = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
     void close() {
-        service.close();
+        cluster.close();
     }
 
     @SyncTopic("app_state")
@@ -74,6 +75,7 @@ class UpdateExamplesTest {
         Versioned<Room> joined = service.optimisticUpdate(ROOM.withName("room:42"), room -> room.join("ada"));
 
         assertThat(joined.value().members()).containsExactly("ada");
+        assertThat(cluster.stored(ROOM.withName("room:42"))).contains(joined.value());
     }
 
     @Test
@@ -84,6 +86,7 @@ class UpdateExamplesTest {
 
         assertThat(stored).contains(updated);
         assertThat(deleted).isTrue();
+        assertThat(cluster.stored(AppState.class)).isEmpty();
     }
 
     @Test
@@ -97,10 +100,16 @@ class UpdateExamplesTest {
 
         assertThat(result.isCommitted()).isTrue();
         assertThat(result.current().value().counter()).isEqualTo(2);
+        assertThat(cluster.stored(AppState.class)).contains(new AppState(2, "edited"));
     }
 
     @Test
     void handles() {
+        cluster.node().send(AppState.class, new AppState(7, "stored"));
+        try (DistributedSync<AppState> state = service.sync(AppState.class)) {
+            assertThat(state.get()).isEqualTo(new AppState(7, "stored"));
+        }
+
         try (DistributedSync<AppState> state = service.sync(AppState.class)) {
             AppState now = state.get();
             FeedStatus status = state.status();
@@ -115,14 +124,16 @@ class UpdateExamplesTest {
     @Test
     void changed() throws InterruptedException {
         try (DistributedSync<AppState> state = service.sync(AppState.class)) {
-            service.optimisticUpdate(AppState.class, before -> before.plus(1));
+            assertThat(state.get().counter()).isZero();
+            cluster.node().optimisticUpdate(AppState.class, before -> before.plus(1));
 
             if (state.changed(Duration.ofSeconds(30))) {
                 show(state.versioned());
             }
         }
 
-        assertThat(shown).hasSize(1);
+        assertThat(shown)
+                .containsExactly(cluster.node().fetchLatest(AppState.class).orElseThrow());
     }
 
     @Test
@@ -134,9 +145,9 @@ class UpdateExamplesTest {
         latest.close();
 
         Subscription full = state.onChange(Delivery.EVERY, new Audit());
-        service.optimisticUpdate(AppState.class, before -> before.plus(1));
+        cluster.node().optimisticUpdate(AppState.class, before -> before.plus(1));
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> !shown.isEmpty());
+        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains(new AppState(1, "")));
         full.close();
     }
 
@@ -167,7 +178,7 @@ class UpdateExamplesTest {
     @Test
     void publisher() {
         DistributedSync<AppState> state = service.sync(AppState.class);
-        service.optimisticUpdate(AppState.class, before -> before.plus(1));
+        cluster.node().optimisticUpdate(AppState.class, before -> before.plus(1));
 
         Flow.Publisher<Versioned<AppState>> changes = state.publisher();
         changes.subscribe(new OneByOne());
@@ -207,6 +218,7 @@ class UpdateExamplesTest {
         }
 
         assertThat(shown).isEmpty();
+        assertThat(cluster.stored(AppState.class)).contains(new AppState(1, ""));
     }
 
     @Test
@@ -215,6 +227,7 @@ class UpdateExamplesTest {
                 service.optimisticUpdateAsync(AppState.class, state -> state.plus(1));
 
         assertThat(future.join().value().counter()).isEqualTo(1);
+        assertThat(cluster.stored(AppState.class)).contains(new AppState(1, ""));
     }
 
     @Test

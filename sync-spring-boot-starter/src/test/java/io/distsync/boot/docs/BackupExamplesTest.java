@@ -3,8 +3,8 @@ package io.distsync.boot.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.SyncJob;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,6 +27,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Runs the example in docs/operations/backup.md. */
 class BackupExamplesTest {
+
+    @AutoClose
+    private final ExampleNodes original = new ExampleNodes();
+
+    @AutoClose
+    private final ExampleNodes restored = new ExampleNodes();
 
     static class NightlyBackup {
 
@@ -50,11 +57,11 @@ class BackupExamplesTest {
                         SyncAutoConfiguration.class,
                         SyncJobsAutoConfiguration.class,
                         SyncBackupAutoConfiguration.class))
-                .withPropertyValues("sync.mode=local", "spring.application.name=shop")
+                .withPropertyValues("spring.application.name=shop")
                 .withBean(Path.class, () -> folder)
                 .withBean(NightlyBackup.class);
-        node.run(context -> {
-            context.getBean(SyncService.class).send(Topic.of("greeting", String.class), "hello");
+        node.withBean(SyncBackend.class, original::connect).run(context -> {
+            original.node().send(Topic.of("greeting", String.class), "hello");
             SyncJobs jobs = context.getBean(SyncJobs.class);
             await().until(() -> !jobs.fetchStatus().isEmpty());
             var unused = jobs.trigger("backup");
@@ -64,11 +71,17 @@ class BackupExamplesTest {
         BackupSummary first = SyncBackups.verify(file);
         assertThat(first.entries()).isPositive();
 
-        node.withPropertyValues("sync.restore.file=" + file, "sync.restore.lease-wait=0s")
+        node.withBean(SyncBackend.class, restored::connect)
+                .withPropertyValues("sync.restore.file=" + file, "sync.restore.lease-wait=0s")
                 .run(context -> await().atMost(Duration.ofMinutes(1))
                         .until(() -> backupsIn(folder).size() == 2));
 
         assertThat(SyncBackups.verify(file)).isEqualTo(first);
+        assertThat(restored.node()
+                        .fetchLatest(Topic.of("greeting", String.class))
+                        .orElseThrow()
+                        .value())
+                .isEqualTo("hello");
     }
 
     private static List<Path> backupsIn(Path folder) throws IOException {

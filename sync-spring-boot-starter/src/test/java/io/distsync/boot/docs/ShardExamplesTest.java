@@ -12,12 +12,13 @@ import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.shard.ShardGroup;
+import io.distsync.shard.SyncShards;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -25,6 +26,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the Spring examples of docs/recipes/shards.md. */
 class ShardExamplesTest {
+
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
 
     static class Invoices {
 
@@ -65,13 +69,12 @@ class ShardExamplesTest {
 
     @Test
     void scheduledMethodVisitsEachShardAndCallsReachTheOwner() {
-        new ApplicationContextRunner()
+        nodes.contexts()
                 .withConfiguration(AutoConfigurations.of(
                         SyncAutoConfiguration.class,
                         SyncShardsAutoConfiguration.class,
                         SyncRegistrationAutoConfiguration.class))
                 .withPropertyValues(
-                        "sync.mode=local",
                         "sync.shards.groups.tenants.count=64",
                         "billing.interval=5",
                         "spring.application.name=billing",
@@ -87,6 +90,15 @@ class ShardExamplesTest {
                                     .isEqualTo(context.getBean(SyncOwnRegistration.class)
                                             .current()
                                             .instance());
+                            try (SyncShards other = SyncShards.using(nodes.node())) {
+                                assertThat(other.observe("tenants").owners())
+                                        .isEqualTo(context.getBean(SyncShardGroups.class)
+                                                .group("tenants")
+                                                .whenLoaded()
+                                                .join()
+                                                .owners())
+                                        .hasSize(64);
+                            }
                         }));
     }
 }

@@ -14,12 +14,14 @@ import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.election.SyncElections;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.registry.balance.LoadBalancer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -32,7 +34,10 @@ class SpringExamplesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+    @AutoClose
+    private final ExampleNodes nodes = new ExampleNodes();
+
+    private final ApplicationContextRunner contexts = nodes.contexts()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class));
 
     @Test
@@ -43,13 +48,16 @@ class SpringExamplesTest {
             visits.count();
 
             assertThat(visits.counted()).isEqualTo(1);
+            contexts.withUserConfiguration(Injection.class)
+                    .run(other ->
+                            assertThat(other.getBean(Visits.class).counted()).isEqualTo(1));
         });
     }
 
     @Test
     void topicBeanAndListeners() {
         contexts.withUserConfiguration(Topics.class, Display.class).run(context -> {
-            SyncService service = context.getBean(SyncService.class);
+            SyncService service = nodes.node();
             Display display = context.getBean(Display.class);
 
             service.send(AppState.class, new AppState(1, "sent"));
@@ -74,6 +82,13 @@ class SpringExamplesTest {
 
                     assertThat(orders.shipped()).singleElement().asString().startsWith("42 ");
                     assertThat(orders.reports()).isEqualTo(1);
+                    contexts.withConfiguration(AutoConfigurations.of(SyncLockAutoConfiguration.class))
+                            .withBean(Orders.class)
+                            .run(other -> {
+                                other.getBean(Orders.class).report();
+                                assertThat(other.getBean(Orders.class).reports())
+                                        .isZero();
+                            });
                 });
     }
 
@@ -89,6 +104,13 @@ class SpringExamplesTest {
                     imports.cleanUp();
 
                     assertThat(imports.done()).contains("removed").hasSizeGreaterThanOrEqualTo(3);
+                    try (SyncElections other = SyncElections.using(nodes.node())) {
+                        assertThat(imports.done())
+                                .contains(other.observe("importer")
+                                        .leader()
+                                        .orElseThrow()
+                                        .token());
+                    }
                 });
     }
 
@@ -106,6 +128,10 @@ class SpringExamplesTest {
                     await().atMost(TIMEOUT)
                             .untilAsserted(() -> assertThat(
                                             context.getBean(Balancer.class).choose())
+                                    .isEqualTo(own.current().instance()));
+                    contexts.withUserConfiguration(Balancers.class)
+                            .run(other -> assertThat(
+                                            other.getBean(Balancer.class).choose())
                                     .isEqualTo(own.current().instance()));
                 });
     }
