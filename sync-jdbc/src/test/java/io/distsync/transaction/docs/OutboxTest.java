@@ -82,6 +82,8 @@ class OutboxTest {
             }
             try (ConfigurableApplicationContext shop =
                     start(server.url(database), kafka, Shop.class, Orders.class, OutboxConfiguration.class)) {
+                assertThat(shop.getBean(SyncService.class).sync(Stock.class).get())
+                        .isEqualTo(new Stock(13));
                 shop.getBean(Orders.class).place("order-3", 4);
 
                 assertThat(keysThrough("order-3", kafka)).containsExactly("order-1", "order-3");

@@ -24,11 +24,19 @@ import org.jspecify.annotations.Nullable;
 /** An in-memory backend that injects failures and counts requests. */
 public final class SilentBackend implements SyncBackend {
 
-    private final LocalSyncBackend store = LocalSyncBackend.create();
+    private final SyncBackend store;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger renewals = new AtomicInteger();
     private volatile @Nullable Supplier<? extends RuntimeException> refusal;
     private volatile @Nullable Supplier<? extends RuntimeException> lostReply;
+
+    public SilentBackend() {
+        this(LocalSyncBackend.create());
+    }
+
+    public SilentBackend(SyncBackend store) {
+        this.store = store;
+    }
 
     /** Fails every request before it takes effect. {@code null} clears the fault. */
     public void refuse(@Nullable Supplier<? extends RuntimeException> failure) {

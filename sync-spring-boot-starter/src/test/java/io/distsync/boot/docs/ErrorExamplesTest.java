@@ -62,7 +62,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 class ErrorExamplesTest {
 
-    private final SilentBackend store = new SilentBackend();
+    private final ExampleNodes nodes = new ExampleNodes();
+    private final SilentBackend store = new SilentBackend(nodes.connect());
     private final SyncService service =
             SyncService.builder(store).timeout(Duration.ofMillis(300)).build();
     private final SyncLocks locks = SyncLocks.using(service);
@@ -73,7 +74,7 @@ class ErrorExamplesTest {
     void close() {
         locks.close();
         service.close();
-        store.close();
+        nodes.close();
     }
 
     static Retry retry() {
@@ -94,7 +95,7 @@ class ErrorExamplesTest {
         store.refuse(ErrorExamplesTest::unreachable);
         retry.getEventPublisher().onRetry(event -> store.refuse(null));
 
-        assertThat(count().value().counter()).isEqualTo(1);
+        assertThat(count().value().counter()).isEqualTo(1).isEqualTo(storedCount());
         assertThat(retry.getMetrics().getNumberOfSuccessfulCallsWithRetryAttempt())
                 .isEqualTo(1);
     }
@@ -108,7 +109,7 @@ class ErrorExamplesTest {
         assertThat(retry.getMetrics().getNumberOfFailedCallsWithoutRetryAttempt())
                 .isEqualTo(1);
         store.loseReplies(null);
-        assertThat(count().value().counter()).isEqualTo(3);
+        assertThat(count().value().counter()).isEqualTo(3).isEqualTo(storedCount());
     }
 
     @Test
@@ -153,6 +154,7 @@ class ErrorExamplesTest {
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
         assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
+        assertThat(nodes.node().fetchLatest(orders).orElseThrow().value().ids()).hasSize(2);
         assertThat(evenIfUnknown.getMetrics().getNumberOfSuccessfulCallsWithRetryAttempt())
                 .isEqualTo(1);
     }
@@ -190,7 +192,7 @@ class ErrorExamplesTest {
                     store.refuse(ErrorExamplesTest::unreachable);
                     CompletableFuture<Void> healed = CompletableFuture.runAsync(
                             () -> store.refuse(null), CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS));
-                    assertThat(counting.count().value().counter()).isEqualTo(1);
+                    assertThat(counting.count().value().counter()).isEqualTo(1).isEqualTo(storedCount());
                     healed.join();
 
                     store.refuse(() -> new RejectedException("permission denied"));
@@ -228,7 +230,7 @@ class ErrorExamplesTest {
         store.loseReplies(ErrorExamplesTest::noReply);
         assertThatThrownBy(this::countByTemplate).isInstanceOf(OutcomeUnknownException.class);
         store.loseReplies(null);
-        assertThat(countByTemplate().value().counter()).isEqualTo(3);
+        assertThat(countByTemplate().value().counter()).isEqualTo(3).isEqualTo(storedCount());
     }
 
     void countWithin(TimeLimiter limiter) throws Exception {
@@ -319,6 +321,10 @@ class ErrorExamplesTest {
         assertThat(shipped(transactions)).isEqualTo("shipped 42");
         assertThat(freeAtCommit).containsExactly(false);
         assertThat(locks.tryLock("order:42", Duration.ofSeconds(5))).isPresent();
+    }
+
+    private long storedCount() {
+        return nodes.node().fetchLatest(AppState.class).orElseThrow().value().counter();
     }
 
     private void show(String text) {
