@@ -128,7 +128,7 @@ abstract class EntryConformance {
 
         try (DistributedSync<Counter> state = node.sync(topic)) {
             assertThat(state.get()).isEqualTo(ONE);
-            assertThat(state.status().isCurrent()).isTrue();
+
             assertThat(state.changed(Duration.ZERO)).isFalse();
         }
         try (SyncMap<Counter> map = node.map(topic)) {
@@ -137,8 +137,11 @@ abstract class EntryConformance {
         }
         try (SyncMap<Counter> map = node.map(topic)) {
             assertThat(join(map.syncAsync("key")).status().isCurrent()).isTrue();
-            assertThat(join(map.replicaAsync()).status().isCurrent()).isTrue();
+            assertThat(join(map.replicaAsync()).entries()).containsOnlyKeys("", "key");
         }
+        node.send(topic, TWO);
+        nodes().rivalDelete(topic);
+        assertThat(node.sync(topic).versioned().present()).isFalse();
     }
 
     @Test

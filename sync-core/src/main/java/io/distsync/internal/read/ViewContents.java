@@ -188,6 +188,12 @@ final class ViewContents<T> {
                 .removeIf(visible -> !stored.containsKey(visible.getKey())
                         && !skipped.contains(visible.getKey())
                         && !visible.getValue().version().isNewerThan(head));
+        if (single.present()
+                && !stored.containsKey("")
+                && !skipped.contains("")
+                && !single.version().isNewerThan(head)) {
+            single = ViewValue.absent(format, Version.ABSENT); // deleted since this node has written it
+        }
         stored.forEach(this::applyFromFeed);
         skipped.forEach(this::markUndecodable);
     }
