@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Loads an aggregate from the best source: a trusted snapshot, else all events, else a snapshot that decodes without loss. */
-record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider, SnapshotCheck check) {
+record AggregateLoader<S, E>(
+        EventLog<E> log, Decider<S, ?, E> decider, SnapshotCheck check, InitialStates<S> initialStates) {
 
     /**
      * An aggregate and its source.
@@ -76,7 +77,7 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider, Snapshot
 
     private @Nullable Loaded<S> replayAll(Origin origin) {
         Deletion deletion = origin.deletion();
-        return replay(origin, new Aggregate<>(decider.initial(), deletion.number(), deletion.position()));
+        return replay(origin, new Aggregate<>(initialStates.next(), deletion.number(), deletion.position()));
     }
 
     /** Returns {@code null} if the stream has a newer deletion, which may have erased only some of its events so far. */
@@ -93,6 +94,7 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider, Snapshot
                 state = decider.evolve(state, event.data());
             }
         } while (!cursor.isAtEnd());
+        initialStates.requireIntact();
         Aggregate<S> aggregate = new Aggregate<>(state, cursor.tail().number(), cursor.position());
         return new Loaded<>(aggregate, cursor.tail(), start.version(), origin);
     }

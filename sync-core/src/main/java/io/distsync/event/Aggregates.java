@@ -10,6 +10,8 @@ import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Joinable;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.internal.value.Content;
+import io.distsync.internal.value.Mutability;
 import io.distsync.lease.Fence;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +60,8 @@ public final class Aggregates<S, C, E> {
         this.log = log;
         this.decider = decider;
         this.deciders = deciders;
-        this.loader = new AggregateLoader<>(log, decider, deciders.checkOf(decider));
+        this.loader = new AggregateLoader<>(
+                log, decider, deciders.checkOf(decider), new InitialStates<>(decider.initial(), log.topic()));
         SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
         this.locks = new ConcurrentHashMap<>();
@@ -69,7 +73,7 @@ public final class Aggregates<S, C, E> {
         this.log = new EventLog<>(shared.log, joined);
         this.decider = shared.decider;
         this.deciders = shared.deciders;
-        this.loader = new AggregateLoader<>(log, decider, shared.loader.check());
+        this.loader = new AggregateLoader<>(log, decider, shared.loader.check(), shared.loader.initialStates());
         this.snapshots = shared.snapshots == null ? null : shared.snapshots.on(joined);
         this.locks = new ConcurrentHashMap<>();
         this.fence = shared.fence;
@@ -256,14 +260,26 @@ public final class Aggregates<S, C, E> {
             Fencing.raiseUnlessStale(log.topic(), fence);
             return new CommandResult<>(before, eventsOf(stream, receipt), true);
         }
-        List<E> events = decider.decide(before.state(), command);
+        Content seen = Mutability.isImmutable(before.state()) ? null : Content.of(before.state());
+        // An event may refer to a part of the state, or the reverse, and evolve may change that part in place.
+        List<E> events = decider.decide(before.state(), command).stream()
+                .map(this::copyOf)
+                .toList();
+
+        if (seen != null && !seen.matches(before.state())) { // Only events may change the state.
+            before = loader.load(stream).aggregate();
+            if (!before.position().equals(loaded.aggregate().position())) {
+                return null;
+            }
+        }
         if (events.isEmpty()) {
             return confirm(stream, before) ? new CommandResult<>(before, events, false) : null;
         }
         S state = before.state();
         for (E event : events) {
-            state = decider.evolve(state, event);
+            state = decider.evolve(state, copyOf(event));
         }
+        loader.initialStates().requireIntact();
         Map<String, String> metadata = commandId == null ? Map.of() : Map.of(RecordedEvent.CAUSATION_ID, commandId);
         Expected version = Expected.version(before.version());
         Expected expected = fence == null ? version : version.withFence(fence);
@@ -287,6 +303,11 @@ public final class Aggregates<S, C, E> {
             }
             throw stale;
         }
+    }
+
+    private E copyOf(E event) {
+        Supplier<E> copies = Mutability.isImmutable(event) ? null : log.topic().copiesOf(event);
+        return copies == null ? event : copies.get();
     }
 
     /** Raises the fence for a command without events. Returns false if an earlier holder has appended since the load. */

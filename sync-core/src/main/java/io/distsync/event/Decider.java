@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The business logic of an aggregate as two pure functions. Both may run more than once for a command. Immutable. See
  * Jérémie Chassaing, "Functional Event Sourcing Decider", 2021.
  *
- * @param <S> the immutable state of one stream
+ * @param <S> the state of one stream
  * @param <C> the commands
  * @param <E> the events
  */
@@ -41,7 +41,7 @@ public final class Decider<S, C, E> {
      *
      * @param initial the state of a stream without events
      * @param decide returns the events that a command causes, or throws to refuse the command
-     * @param evolve returns the state after an event
+     * @param evolve returns the state after an event; it may change its argument in place
      */
     public static <S, C, E> Decider<S, C, E> of(
             S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve) {

@@ -13,6 +13,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.internal.value.Mutability;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -247,6 +248,10 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         for (RecordedEvent<E> event : events) {
             guard.run();
             row = update.apply(key, row, event);
+            if (row != null && !Mutability.isImmutable(event.data()) && !Mutability.isImmutable(row)) {
+                row = format.decode(
+                        format.encode(row)); // The row may refer to a part of the event, which other rows receive too.
+            }
         }
         if (row == null) {
             return Optional.empty();

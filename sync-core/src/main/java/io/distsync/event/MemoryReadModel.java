@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.value.Mutability;
 import io.distsync.lease.FencingToken;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         this.initial = Objects.requireNonNull(initial, "initial");
         this.evolve = Objects.requireNonNull(evolve, "evolve");
         this.active = new Contents(0);
+        if (!Mutability.isImmutable(active.state) && active.state == initial.get()) {
+            SharedStates.report(
+                    active.state,
+                    "the supplier returns a constant, so a rebuild starts from its changes. Create a new object");
+        }
     }
 
     /**
@@ -120,11 +126,25 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         Contents contents = contents(generation);
         for (RecordedEvent<E> event : events) {
             guard.run();
-            S previous = contents.state;
-            contents.state = Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
+            contents.state = evolved(contents.state, event);
             contents.checkpoint = from.at(event.position());
         }
         contents.checkpoint = to;
+    }
+
+    /** The state can be too large for a copy before each event. */
+    private S evolved(S previous, RecordedEvent<E> event) {
+        try {
+            return Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
+        } catch (RuntimeException e) {
+            if (!Mutability.isImmutable(previous)) {
+                SharedStates.report(
+                        previous,
+                        "evolve has thrown, and any change that it has made remains. Change the state only after "
+                                + "the last call that can fail, and rebuild the projection");
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -178,6 +178,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.deployment.disagrees",
             Level.WARN,
             "the code or the settings of this node contradict the store; the message names the remedy"),
+    EVENT_STATE_SHARED(
+            "sync.events.state_shared",
+            Level.WARN,
+            "no copy protects the mutable state of an aggregate or of a read model in memory"),
     SNAPSHOT_FAILED(
             "sync.snapshot.failed",
             Level.WARN,

@@ -10,6 +10,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.codec.RoundTrips;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,17 @@ public final class RawTopic {
             exactFormats.put(type, known);
         }
         return (ExactFormat<T>) known;
+    }
+
+    /** Returns a source of exact copies of the value, or {@code null} if the codec cannot copy it without loss. */
+    public <T> @Nullable Supplier<T> copiesOf(T value) {
+        try {
+            PayloadFormat<T> format = context.formats().format(value.getClass());
+            byte[] bytes = RoundTrips.encodeWithoutLoss(format, value);
+            return () -> format.decode(bytes);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /** Starts the span of a write on the caller's thread. */

@@ -1,0 +1,26 @@
+package io.distsync.event;
+
+import io.distsync.internal.log.LogEvent;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports a mutable state of an aggregate or a read model that no copy protects, once for each class and reason. */
+final class SharedStates {
+
+    private static final Logger log = LoggerFactory.getLogger(SharedStates.class);
+
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
+    private SharedStates() {}
+
+    static void report(Object state, String reasonAndRemedy) {
+        String type = state.getClass().getName();
+        if (REPORTED.add(type + reasonAndRemedy)) {
+            LogEvent.EVENT_STATE_SHARED
+                    .on(log)
+                    .log("A mutable state of type {} may be wrong: {}", type, reasonAndRemedy);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.distsync.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.distsync.SyncService;
+import io.distsync.election.SyncElections;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Tests deciders and read models that change their state in place. Events are stored as bytes in every mode. */
+class MutableStatesTest {
+
+    private final SyncService service = SyncService.local();
+    private final SyncElections elections = SyncElections.using(service);
+    private final EventStore<Added> store = EventStore.builder(
+                    service, "carts", EventTypes.of(Added.class).with("added", Added.class))
+            .build();
+
+    record Added(List<String> items) {
+        static Added of(String item) {
+            return new Added(new ArrayList<>(List.of(item)));
+        }
+    }
+
+    record Cart(List<String> items) {
+
+        /** Adopts the list of the first event, and changes it for later events. */
+        static Cart adopting(@Nullable Cart cart, Added event) {
+            return cart == null || cart.items.isEmpty() ? new Cart(event.items()) : cart.add(event);
+        }
+
+        Cart add(Added event) {
+            items.addAll(event.items());
+            return this;
+        }
+    }
+
+    /** Has no JSON properties. */
+    static final class Tally {
+
+        private int count;
+
+        Tally add(Added event) {
+            count += event.items().size();
+            return this;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        elections.close();
+        service.close();
+    }
+
+    private <S> Aggregates<S, String, Added> aggregates(S initial, BiFunction<S, Added, S> evolve) {
+        return store.aggregates(Decider.of(
+                initial,
+                (state, items) -> Stream.of(items.split(" ", -1)).map(Added::of).toList(),
+                evolve));
+    }
+
+    @Test
+    void eachLoadStartsFromItsOwnInitialState() {
+        Aggregates<Cart, String, Added> carts = aggregates(new Cart(new ArrayList<>()), Cart::add);
+        Aggregates<Tally, String, Added> tallies = aggregates(new Tally(), Tally::add);
+
+        carts.handle("ada", "tea");
+        tallies.handle("bob", "milk");
+        carts.load("nobody").state().items().add("spoiled");
+
+        assertThat(carts.handle("ada", "jam").aggregate().state().items()).containsExactly("tea", "jam");
+        assertThat(tallies.load("ada").state().count).isEqualTo(2);
+    }
+
+    @Test
+    void changeOfAnUncopyableInitialStateIsRefusedBeforeTheAppend() {
+        Aggregates<Tally, String, Added> tallies = aggregates(new Tally().add(Added.of("gift")), Tally::add);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> tallies.handle("ada", "tea"))
+                .withMessageContaining("return a new state");
+
+        assertThat(aggregates(new Tally(), Tally::add).load("ada").version()).isZero();
+    }
+
+    @Test
+    void changeInDecideLeavesNoTrace() {
+        Aggregates<Cart, String, Added> carts = store.aggregates(Decider.of(
+                new Cart(new ArrayList<>()),
+                (cart, item) -> {
+                    cart.add(Added.of(item));
+                    return List.of(Added.of(item));
+                },
+                Cart::add));
+
+        assertThat(carts.handle("ada", "tea").aggregate().state().items()).containsExactly("tea");
+    }
+
+    @Test
+    void evolveCannotChangeTheEventsOfACommand() {
+        Aggregates<Cart, String, Added> carts = aggregates(new Cart(List.of()), Cart::adopting);
+
+        carts.handle("ada", "tea milk");
+
+        assertThat(carts.load("ada").state().items()).containsExactly("tea", "milk");
+    }
+
+    @Test
+    void rowsShareNothingThroughTheirEvents() {
+        aggregates(new Tally(), Tally::add).handle("ada", "tea milk");
+        MapReadModel<Added, Cart> rows = MapReadModel.of(
+                service,
+                "rows",
+                Cart.class,
+                event -> Set.of("a", "b"),
+                (key, row, event) -> Cart.adopting(row, event.data()));
+
+        store.projection("rows", rows, FailurePolicy.STOP, Duration.ZERO).start(elections);
+
+        await().until(() -> rows.get("a").isPresent());
+        assertThat(rows.list("", null, 9).values()).hasSize(2).containsOnly(new Cart(List.of("tea", "milk")));
+    }
+
+    @Test
+    void failedEvolveOfAMutableMemoryStateIsReportedOnce() {
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        Logger log = (Logger) LoggerFactory.getLogger(SharedStates.class);
+        logged.start();
+        log.addAppender(logged);
+        try {
+            Version last = aggregates(new Tally(), Tally::add)
+                    .handle("ada", "tea milk")
+                    .aggregate()
+                    .position();
+            MemoryReadModel<Added, Tally> model = MemoryReadModel.of(Tally::new, (tally, event) -> {
+                throw new IllegalStateException("failed at " + tally.add(event.data()).count);
+            });
+
+            assertThat(store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO)
+                            .start(elections)
+                            .whenProcessed(last))
+                    .succeedsWithin(Duration.ofSeconds(20));
+
+            assertThat(logged.list).singleElement().asString().contains("Tally", "rebuild");
+        } finally {
+            log.detachAppender(logged);
+        }
+    }
+}
