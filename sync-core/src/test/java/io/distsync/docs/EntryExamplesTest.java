@@ -1,0 +1,104 @@
+package io.distsync.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.CasResult;
+import io.distsync.DistributedSync;
+import io.distsync.LeaseOptions;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.SyncTopic;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs the examples in docs/state/entries.md. {@link DocumentationTest} checks that both copies match. */
+class EntryExamplesTest {
+
+    private final ExampleCluster cluster = new ExampleCluster();
+    private final SyncService service = cluster.node();
+    private final List<Object> shown = new CopyOnWriteArrayList<>();
+
+    @SyncTopic("carts")
+    static class Cart {
+        public List<String> items = new ArrayList<>();
+
+        Cart add(String item) {
+            items.add(item);
+            return this;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void cart() {
+        cluster.node().map(Topic.of(Cart.class)).update("ada", cart -> cart.add("tea"));
+
+        SyncMap<Cart> carts = service.map(Topic.of(Cart.class));
+        carts.update("ada", cart -> cart.add("milk"), LeaseOptions.ttl(Duration.ofDays(7)));
+        Cart current = carts.get("ada").map(Versioned::value).orElseGet(Cart::new);
+
+        assertThat(current.items).containsExactly("tea", "milk");
+        assertThat(cluster.stored(carts)).usingRecursiveComparison().isEqualTo(Map.of("ada", current));
+    }
+
+    @Test
+    void featureFlag() {
+        SyncMap<Boolean> remote = cluster.node().map(Topic.of("flags", Boolean.class));
+        remote.put("new-checkout", true);
+
+        SyncMap<Boolean> flags = service.map(Topic.of("flags", Boolean.class).withInitial(() -> false));
+        DistributedSync<Boolean> newCheckout = flags.sync("new-checkout");
+        show(newCheckout.get() ? "new checkout" : "old checkout");
+
+        assertThat(shown).containsExactly("new checkout");
+        remote.remove("new-checkout");
+        await().until(() -> !newCheckout.get());
+    }
+
+    @Test
+    void idempotencyKey() {
+        order(service, "request-1", "order-1");
+        order(cluster.node(), "request-1", "order-2");
+
+        assertThat(shown).containsExactly("created order-1", "already created order-1");
+    }
+
+    private void order(SyncService service, String requestId, String orderId) {
+        SyncMap<String> requests = service.map(Topic.of("requests", String.class));
+        CasResult<String> first = requests.putIfAbsent(requestId, orderId, LeaseOptions.ttl(Duration.ofDays(1)));
+        show((first.isCommitted() ? "created " : "already created ")
+                + first.current().value());
+    }
+
+    @Test
+    void rateLimit() {
+        List<SyncService> nodes = List.of(service, cluster.node());
+
+        assertThat(IntStream.range(0, 15).filter(i -> isAllowed(nodes.get(i % 2), "ada")))
+                .hasSize(10);
+        assertThat(isAllowed(service, "bob")).isTrue();
+    }
+
+    private static boolean isAllowed(SyncService service, String user) {
+        SyncMap<Long> calls = service.map(Topic.of("calls", Long.class).withInitial(() -> 0L));
+        LeaseOptions window = LeaseOptions.ttlOnCreate(Duration.ofMinutes(1));
+        return calls.update(user, count -> count + 1, window).value() <= 10;
+    }
+
+    private void show(Object text) {
+        shown.add(text);
+    }
+}
