@@ -225,17 +225,24 @@ public final class CacheOptions {
     }
 
     /**
-     * Sets whether each read returns a new copy, so that callers may modify the values that they store or receive. The
-     * default is false. Each hit then decodes the value. A value that cannot be encoded within {@link #maxValueBytes()}
+     * Sets whether each read returns a new copy, so that callers may modify the values that they store or receive.
+     * Each hit then decodes the value. A value that cannot be encoded within {@link #maxValueBytes()}
      * is copied with Java serialization and stays in memory. If that fails too, it is not cached.
+     *
+     * <p>Unless this method is called, the cache copies only mutable values. All callers then receive the same instance of a
+     * value that cannot be encoded, and the cache warns once. With {@code false}, the cache neither copies nor warns.
      */
     public CacheOptions withCopyValues(boolean value) {
         return with(copy -> copy.copyValues = value);
     }
 
-    /** Returns whether each read returns a new copy of the value. */
+    /** Returns whether each read returns a new copy of the value, even of an immutable one. */
     public boolean copyValues() {
-        return values.copyValues;
+        return Objects.requireNonNullElse(values.copyValues, false);
+    }
+
+    boolean copiesMutableValues() {
+        return Objects.requireNonNullElse(values.copyValues, true);
     }
 
     /** Sets how reads behave while the feed is down. The default is {@link FeedLossPolicy#BYPASS_MEMORY}. */
@@ -321,7 +328,10 @@ public final class CacheOptions {
         Duration settlingTime = Duration.ofSeconds(10);
         Duration settlingTimeToLive = Duration.ofSeconds(1);
         int maxValueBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
-        boolean copyValues = false;
+
+        @Nullable
+        Boolean copyValues;
+
         FeedLossPolicy feedLossPolicy = FeedLossPolicy.BYPASS_MEMORY;
         UnaryOperator<Object> keyMapper = UnaryOperator.identity();
 
@@ -363,7 +373,7 @@ public final class CacheOptions {
             all.put("settlingTime", settlingTime);
             all.put("settlingTimeToLive", settlingTimeToLive);
             all.put("maxValueBytes", maxValueBytes);
-            all.put("copyValues", copyValues);
+            all.put("copyValues", copyValues == null ? "if mutable" : copyValues);
             all.put("feedLossPolicy", feedLossPolicy);
             all.put("keyMapper", keyMapper);
             return all;

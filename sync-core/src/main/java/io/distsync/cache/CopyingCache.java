@@ -22,17 +22,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache with {@link CacheOptions#copyValues()}. It takes a snapshot of each value before the call that supplied the
- * value returns, and gives each reader a new copy. A caller that receives no copy loads the value for itself.
+ * A cache that {@linkplain CacheOptions#withCopyValues returns copies}. It takes a snapshot of a value before the call that
+ * supplied the value returns, and gives each reader a new copy. A caller that receives no copy loads the value for itself. A
+ * value that needs no copy stands for its own snapshot, and its hits allocate nothing.
  */
+@SuppressWarnings("unchecked") // anything but a snapshot is a value of this cache
 final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
-    private final DefaultSyncCache<K, ValueSnapshot<V>> cache;
+    private final DefaultSyncCache<K, Object> cache;
     private final ValueSnapshotFormat<V> snapshots;
 
-    CopyingCache(DefaultSyncCache<K, ValueSnapshot<V>> cache, ValueSnapshotFormat<V> snapshots) {
+    CopyingCache(DefaultSyncCache<K, Object> cache, ValueSnapshotFormat<V> snapshots) {
         this.cache = cache;
         this.snapshots = snapshots;
+    }
+
+    DefaultSyncCache<K, Object> delegate() {
+        return cache;
     }
 
     @Override
@@ -58,7 +64,10 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public Optional<Copy<V>> copy(V value) {
-        ValueSnapshot<V> snapshot = snapshots.take(value);
+        Object snapshot = snapshots.take(value);
+        if (!ValueSnapshot.isSnapshot(snapshot)) {
+            return Optional.of(new Copy<>(value, () -> true));
+        }
         return Optional.ofNullable(snapshots.restore(snapshot))
                 .map(Found::value)
                 .map(copy -> new Copy<>(copy, () -> Objects.equals(snapshot, snapshots.take(value))));
@@ -66,19 +75,27 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public @Nullable V getIfPresent(K key) {
-        Hit<V> hit = getEntry(key);
+        Object held = cache.getIfPresent(key);
+        if (!ValueSnapshot.isSnapshot(held)) {
+            return (V) held;
+        }
+        Hit<V> hit = restore(key, held);
         return hit == null ? null : hit.value();
     }
 
     @Override
     public @Nullable Hit<V> getEntry(K key) {
-        Hit<ValueSnapshot<V>> hit = cache.getEntry(key);
-        return hit == null ? null : restore(key, hit.value());
+        Hit<Object> hit = cache.getEntry(key);
+        return hit == null ? null : restoreHit(key, hit);
     }
 
     @Override
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
         Objects.requireNonNull(loader, "loader");
+        MemoryEntry<Object> plain = cache.plainHit(key);
+        if (plain != null) {
+            return (V) plain.value();
+        }
         OwnLoad own = new OwnLoad();
         Hit<V> hit = own.resolve(key, cache.get(key, missing -> own.capture(loader.apply(missing))));
         return hit != null ? hit.value() : loader.apply(key);
@@ -88,8 +105,12 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     public CompletableFuture<@Nullable V> getAsync(
             K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader) {
         Objects.requireNonNull(loader, "loader");
+        MemoryEntry<Object> plain = cache.plainHit(key);
+        if (plain != null) {
+            return CompletableFuture.<@Nullable V>completedFuture((V) plain.value());
+        }
         OwnLoad own = new OwnLoad();
-        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable ValueSnapshot<V>>thenApply(own::capture))
+        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable Object>thenApply(own::capture))
                 .<@Nullable V>thenCompose(snapshot -> {
                     Hit<V> hit = own.resolve(key, snapshot);
                     return hit != null
@@ -120,15 +141,14 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
         return Collections.unmodifiableMap(values);
     }
 
-    private Map<K, ValueSnapshot<V>> captureAll(
+    private Map<K, Object> captureAll(
             Set<K> keys,
             Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader,
             Map<K, OwnLoad> own) {
         Map<? extends K, ? extends V> loaded = Objects.requireNonNull(loader.apply(keys), "the loader returned null");
-        Map<K, ValueSnapshot<V>> captured = new HashMap<>();
+        Map<K, Object> captured = new HashMap<>();
         for (K key : keys) {
-            ValueSnapshot<V> snapshot =
-                    own.computeIfAbsent(key, absent -> new OwnLoad()).capture(loaded.get(key));
+            Object snapshot = own.computeIfAbsent(key, absent -> new OwnLoad()).capture(loaded.get(key));
             if (snapshot != null) {
                 captured.put(key, snapshot);
             }
@@ -168,7 +188,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public @Nullable Hit<V> putIfAbsent(K key, @Nullable V value) {
-        Hit<ValueSnapshot<V>> existing = cache.putIfAbsent(key, snapshots.take(value));
+        Hit<Object> existing = cache.putIfAbsent(key, snapshots.take(value));
         if (existing == null) {
             return null;
         }
@@ -226,14 +246,16 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
         return cache.toString();
     }
 
-    private @Nullable CacheLookup<V> restoreLookup(K key, CacheLookup<ValueSnapshot<V>> lookup) {
-        return lookup instanceof Hit<ValueSnapshot<V>> hit
-                ? restore(key, hit.value())
-                : new CopyingMiss((Miss<ValueSnapshot<V>>) lookup);
+    private @Nullable CacheLookup<V> restoreLookup(K key, CacheLookup<Object> lookup) {
+        return lookup instanceof Hit<Object> hit ? restoreHit(key, hit) : new CopyingMiss((Miss<Object>) lookup);
+    }
+
+    private @Nullable Hit<V> restoreHit(K key, Hit<Object> hit) {
+        return ValueSnapshot.isSnapshot(hit.value()) ? restore(key, hit.value()) : (Hit<V>) hit;
     }
 
     /** Returns a copy. If that fails, removes the snapshot from memory, so that the next read is a miss. */
-    private @Nullable Hit<V> restore(K key, @Nullable ValueSnapshot<V> snapshot) {
+    private @Nullable Hit<V> restore(K key, @Nullable Object snapshot) {
         Found<V> copy = snapshots.restore(snapshot);
         if (copy == null) {
             cache.forget(key);
@@ -245,26 +267,26 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     private final class OwnLoad {
 
         private @Nullable V value;
-        private volatile @Nullable ValueSnapshot<V> snapshot;
+        private volatile @Nullable Object snapshot;
 
         @Nullable
-        ValueSnapshot<V> capture(@Nullable V loaded) {
+        Object capture(@Nullable V loaded) {
             value = loaded;
             snapshot = snapshots.take(loaded);
             return snapshot;
         }
 
         @Nullable
-        Hit<V> resolve(K key, @Nullable ValueSnapshot<V> result) {
+        Hit<V> resolve(K key, @Nullable Object result) {
             return result != null && result == snapshot ? new Found<V>(value) : restore(key, result);
         }
     }
 
     private final class CopyingMiss implements Miss<V> {
 
-        private final Miss<ValueSnapshot<V>> miss;
+        private final Miss<Object> miss;
 
-        CopyingMiss(Miss<ValueSnapshot<V>> miss) {
+        CopyingMiss(Miss<Object> miss) {
             this.miss = miss;
         }
 

@@ -163,6 +163,17 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
         return entry != null ? entry : fromStore(key, Intent.MAY_FILL);
     }
 
+    /** Counts and returns a memory hit that needs neither a copy nor a refresh. Counts nothing otherwise. */
+    @Nullable
+    MemoryEntry<V> plainHit(K key) {
+        MemoryEntry<V> entry = table.fresh(Objects.requireNonNull(key, "key"));
+        if (entry == null || ValueSnapshot.isSnapshot(entry.value()) || context.coarseNanos() >= entry.refreshAtNanos) {
+            return null;
+        }
+        memoryHits.increment();
+        return entry;
+    }
+
     private @Nullable MemoryEntry<V> fromMemory(K key) {
         MemoryEntry<V> entry = table.fresh(Objects.requireNonNull(key, "key"));
         if (entry == null && table.hasCollisions()) {

@@ -72,10 +72,10 @@ final class OpenCaches implements CacheStore.Listener {
 
     <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
         CacheFormat<V> exact = CheckedFormat.of(format);
-        if (!options.copyValues()) {
+        if (!options.copiesMutableValues()) {
             return register(name, exact, options);
         }
-        ValueSnapshotFormat<V> snapshots = new ValueSnapshotFormat<>(name, exact, options.maxValueBytes());
+        ValueSnapshotFormat<V> snapshots = new ValueSnapshotFormat<>(name, exact, options);
         return new CopyingCache<>(register(name, snapshots, options), snapshots);
     }
 

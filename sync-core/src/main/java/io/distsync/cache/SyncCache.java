@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * non-transient fields that its {@code equals} compares. Other keys cause an {@link IllegalArgumentException}; see
  * {@link CacheOptions#withKeyMapper}. Keys must not be modified.
  *
- * <p><b>Values</b> may be {@code null}. All readers of a node receive the same object and must not modify it, unless
- * the cache {@linkplain CacheOptions#withCopyValues returns copies}. A value that is too large, or that another node
+ * <p><b>Values</b> may be {@code null}. Each reader receives its own {@linkplain CacheOptions#withCopyValues
+ * copy} of a mutable value. A value that is too large, or that another node
  * could not decode exactly, stays in the memory of its node, with a warning.
  *
  * @param <K> the type of the keys

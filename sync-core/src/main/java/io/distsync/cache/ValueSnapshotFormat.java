@@ -2,37 +2,99 @@ package io.distsync.cache;
 
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.value.Mutability;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts between the values of one cache and their snapshots. The stored form is the same as without snapshots. */
-final class ValueSnapshotFormat<V> implements CacheFormat<ValueSnapshot<V>> {
+/**
+ * Converts between the values of one cache and the objects that its memory holds: a {@link ValueSnapshot}, or the value itself
+ * if it is not copied. The stored form is the same as without snapshots.
+ */
+@SuppressWarnings("unchecked") // memory holds only values and snapshots of this cache
+final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
 
     private static final Logger log = LoggerFactory.getLogger(ValueSnapshotFormat.class);
 
     private final String cache;
     private final CacheFormat<V> format;
     private final int maxBytes;
+    private final boolean copiesAll;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    ValueSnapshotFormat(String cache, CacheFormat<V> format, int maxBytes) {
+    ValueSnapshotFormat(String cache, CacheFormat<V> format, CacheOptions options) {
         this.cache = cache;
         this.format = format;
-        this.maxBytes = maxBytes;
+        maxBytes = options.maxValueBytes();
+        copiesAll = options.copyValues();
     }
 
     @Nullable
-    ValueSnapshot<V> take(@Nullable V value) {
+    Object take(@Nullable V value) {
         if (value == null) {
             return null;
+        }
+        Object unencoded = withoutEncoding(value);
+        if (unencoded != null) {
+            return unencoded;
         }
         try {
             return new ValueSnapshot.Encoded<>(format.encode(value, maxBytes));
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            return serialize(value, e.toString());
+            return copiesAll ? serialize(value, e.toString()) : keepUncopied(value, e.toString());
         }
+    }
+
+    /** Returns the object to hold, or {@code null} if each reader must decode the value. */
+    private @Nullable Object withoutEncoding(V value) {
+        if (copiesAll) {
+            return null;
+        }
+        if (isImmutable(value)) {
+            return value;
+        }
+        return ValueSnapshot.Shallow.canClone(value) && hasImmutableElements(value)
+                ? new ValueSnapshot.Shallow<>(ValueSnapshot.Shallow.cloneOf(value))
+                : null;
+    }
+
+    /** Also accepts an unmodifiable wrapper, because no reader can reach the collection behind it. */
+    private static boolean isImmutable(@Nullable Object value) {
+        return value == null
+                || Mutability.isImmutable(value)
+                || Protobuf.isMessage(value)
+                || (value.getClass().getName().startsWith("java.util.Collections$Unmodifiable")
+                        && hasImmutableElements(value));
+    }
+
+    private static boolean hasImmutableElements(Object container) {
+        if (container instanceof Map<?, ?> map) {
+            return hasImmutableElements(map.keySet()) && hasImmutableElements(map.values());
+        }
+        try {
+            return container instanceof Collection<?> elements
+                    && elements.stream().allMatch(ValueSnapshotFormat::isImmutable);
+        } catch (RuntimeException | StackOverflowError e) { // a wrapped collection can be lazy, or contain its wrapper
+            return false;
+        }
+    }
+
+    /** Does not try Java serialization, because such a copy of an entity can no longer load its lazy collections. */
+    private V keepUncopied(V value, String reason) {
+        if (!warned.getAndSet(true)) {
+            LogEvent.CACHE_MUTABLE_VALUE
+                    .on(log)
+                    .log(
+                            "All callers of cache '{}' receive the same mutable {}, because it cannot be copied exactly: {}. Cache an"
+                                    + " immutable value, or set copy-values: true to try Java serialization, false if no caller modifies it",
+                            cache,
+                            value.getClass().getName(),
+                            reason);
+        }
+        return value;
     }
 
     private ValueSnapshot<V> serialize(V value, String reason) {
@@ -55,14 +117,20 @@ final class ValueSnapshotFormat<V> implements CacheFormat<ValueSnapshot<V>> {
 
     /** Returns a new copy of the value, or {@code null} if that fails. */
     @Nullable
-    Found<V> restore(@Nullable ValueSnapshot<V> snapshot) {
+    Found<V> restore(@Nullable Object held) {
+        if (!ValueSnapshot.isSnapshot(held)) {
+            return new Found<>((V) held);
+        }
+        ValueSnapshot<V> snapshot = (ValueSnapshot<V>) held;
         try {
             if (snapshot instanceof ValueSnapshot.Encoded<V> encoded) {
                 return new Found<>(format.decode(encoded.bytes()));
             } else if (snapshot instanceof ValueSnapshot.Local<V> local) {
                 return new Found<>(local.copies().get());
             }
-            return snapshot == null ? new Found<V>(null) : null;
+            return snapshot instanceof ValueSnapshot.Shallow<V> shallow
+                    ? new Found<>(ValueSnapshot.Shallow.cloneOf(shallow.collection()))
+                    : null;
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             log.debug("A value of cache '{}' can no longer be copied and counts as a miss", cache, e);
             return null;
@@ -70,7 +138,14 @@ final class ValueSnapshotFormat<V> implements CacheFormat<ValueSnapshot<V>> {
     }
 
     @Override
-    public byte[] encode(ValueSnapshot<V> snapshot, int limit) {
+    public byte[] encode(Object held, int limit) {
+        if (!ValueSnapshot.isSnapshot(held)) {
+            return format.encode((V) held, limit);
+        }
+        ValueSnapshot<V> snapshot = (ValueSnapshot<V>) held;
+        if (snapshot instanceof ValueSnapshot.Shallow<V> shallow) {
+            return format.encode(shallow.collection(), limit);
+        }
         if (snapshot instanceof ValueSnapshot.Encoded<V> encoded) {
             return encoded.bytes();
         }
@@ -79,8 +154,9 @@ final class ValueSnapshotFormat<V> implements CacheFormat<ValueSnapshot<V>> {
     }
 
     @Override
-    public ValueSnapshot<V> decode(byte[] bytes) {
-        var unused = format.decode(bytes); // a value of another release must be a miss now, not when it is copied
-        return new ValueSnapshot.Encoded<>(bytes);
+    public Object decode(byte[] bytes) {
+        V value = format.decode(bytes); // a value of another release must be a miss now, not when it is copied
+        Object unencoded = withoutEncoding(value);
+        return unencoded != null ? unencoded : new ValueSnapshot.Encoded<>(bytes);
     }
 }

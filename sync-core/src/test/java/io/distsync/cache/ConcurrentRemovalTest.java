@@ -35,7 +35,7 @@ class ConcurrentRemovalTest {
             });
 
             try {
-                lockIndex(((DefaultSyncCache<String, String>) cache).levels().memory.table);
+                lockIndex(((CopyingCache<String, String>) cache).delegate().levels().memory.table);
                 runUntilBlockedOrDone(() -> cache.put(KEY, "new"));
                 runUntilBlockedOrDone(readAfterEviction);
             } finally {
@@ -47,7 +47,7 @@ class ConcurrentRemovalTest {
     }
 
     /** Adds a colliding key, whose comparison blocks while the index holds its monitor. */
-    private void lockIndex(EntryTable<String> table) {
+    private void lockIndex(EntryTable<Object> table) {
         Object colliding = new Object() {
             @Override
             public int hashCode() {

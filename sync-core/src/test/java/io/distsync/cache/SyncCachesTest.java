@@ -184,8 +184,8 @@ class SyncCachesTest {
     void aReplyThatAnInvalidationOrGapOvertakesStaysOutOfMemory() {
         SyncCache<String, String> cache = caches.cache("a", String.class);
         CacheKey key = new CacheKey("key", new Address("a", 0, "key"));
-        MemoryStripe<String> stripe = levels(cache).memory.stripe(key.address());
-        Content<String> content = new Content<>("value", 1_000, 1_000, 1_000);
+        MemoryStripe<Object> stripe = levels(cache).memory.stripe(key.address());
+        Content<Object> content = new Content<>("value", 1_000, 1_000, 1_000);
         Watch watch = stripe.watch("key");
 
         stripe.invalidate("key", 8);
@@ -216,7 +216,7 @@ class SyncCachesTest {
         assertThat(cache.mode()).isEqualTo(CacheMode.NORMAL);
     }
 
-    private static Levels<String> levels(SyncCache<String, String> cache) {
-        return ((DefaultSyncCache<String, String>) cache).levels();
+    private static Levels<Object> levels(SyncCache<String, String> cache) {
+        return ((CopyingCache<String, String>) cache).delegate().levels();
     }
 }

@@ -111,7 +111,7 @@ final class CacheNodes implements AutoCloseable {
 
         /** The mode changes with the first stripe, but a test may use any key. */
         private void awaitAllStripes(CacheStore.State state) {
-            MemoryLevel<?> memory = ((DefaultSyncCache<?, ?>) cache).levels().memory;
+            MemoryLevel<?> memory = ((CopyingCache<?, ?>) cache).delegate().levels().memory;
             CacheTestCase.eventually()
                     .until(() -> IntStream.range(0, memory.context.store().stripes())
                             .allMatch(stripe -> memory.state(stripe) == state));

@@ -61,7 +61,43 @@ abstract class CopyCases extends CacheTestCase {
     @Test
     @DisplayName("N21: no caller sees the changes of another, whichever call has stored or read the value")
     void changesStayWithTheirCaller() {
-        SyncCache<Object, Product> cache = cacheOf(Product.class, COPIES);
+        assertIsolated(cacheOf(Product.class, COPIES));
+    }
+
+    @Test
+    @DisplayName("N21: a mutable value is copied by default, also on another node")
+    void mutableValueIsCopiedByDefault() {
+        assertIsolated(cacheOf(Product.class, OPTIONS));
+
+        SyncCache<Object, Product> other = cacheOf(Product.class, OPTIONS);
+        requireNonNull(other.get(0, key -> new Product())).name = "changed";
+        assertThat(requireNonNull(other.get(0, key -> new Product())).name).isEqualTo("tea");
+    }
+
+    @Test
+    @DisplayName("N21: an immutable value is not copied by default")
+    void immutableValueIsNotCopied() {
+        assertNotCopied(cacheOf(Ticket.class, OPTIONS), new Ticket("late"));
+    }
+
+    @Test
+    @DisplayName("N21: a value that cannot be copied is still cached by default")
+    void uncopyableValueIsCachedByDefault() {
+        assertNotCopied(cacheOf(Session.class, OPTIONS), Session.open());
+    }
+
+    @Test
+    @DisplayName("N21: copies can be turned off")
+    void copiesCanBeTurnedOff() {
+        assertNotCopied(cacheOf(Product.class, OPTIONS.withCopyValues(false)), new Product());
+    }
+
+    private static <V> void assertNotCopied(SyncCache<Object, V> cache, V value) {
+        cache.get(KEY, key -> value);
+        assertThat(cache.getIfPresent(KEY)).isSameAs(value);
+    }
+
+    private static void assertIsolated(SyncCache<Object, Product> cache) {
         List<BiConsumer<Object, Product>> writes = List.of(
                 cache::put,
                 cache::putIfAbsent,

@@ -95,8 +95,12 @@ abstract class KeyCases extends CacheTestCase {
     void changedKeyClass() {
         Node node = node();
         node.cache.get(new Query(1), this::load);
-        CacheStore other =
-                ((DefaultSyncCache<?, ?>) node().cache).levels().memory.context.store();
+        CacheStore other = ((CopyingCache<?, ?>) node().cache)
+                .delegate()
+                .levels()
+                .memory
+                .context
+                .store();
         String id = Query.class.getName() + "(Long(1),eu)";
 
         other.evict(

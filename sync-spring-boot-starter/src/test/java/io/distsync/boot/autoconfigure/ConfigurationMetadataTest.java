@@ -68,7 +68,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.circuit-breaker.enabled", "true"),
             Map.entry("sync.circuit-breaker.open-after", "none"),
             Map.entry("sync.cache.caches", "none"),
-            Map.entry("sync.cache.defaults.copy-values", "false"),
+            Map.entry("sync.cache.defaults.copy-values", "none"),
             Map.entry("sync.cache.defaults.feed-loss-policy", "bypass-memory"),
             Map.entry("sync.cache.defaults.hard-timeout", "0s"),
             Map.entry("sync.cache.defaults.jitter", "0.1"),

@@ -35,12 +35,12 @@ class CacheExamplesTest {
     void annotationsCacheAndEvict() {
         ApplicationContextRunner node = nodes.contexts()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
-                .withPropertyValues("sync.cache.enabled=true", "sync.cache.caches.products.copy-values=true")
+                .withPropertyValues("sync.cache.enabled=true")
                 .withBean(Catalog.class, repository);
         node.run(context -> {
             Catalog catalog = context.getBean(Catalog.class);
             Product first = catalog.find(1).orElseThrow();
-            assertThat(catalog.find(1).orElseThrow()).isEqualTo(first).isNotSameAs(first);
+            assertThat(catalog.find(1).orElseThrow()).isEqualTo(first);
             assertThat(repository.queries).isEqualTo(1);
 
             node.run(other -> other.getBean(Catalog.class).save(new Product(1, "green tea")));

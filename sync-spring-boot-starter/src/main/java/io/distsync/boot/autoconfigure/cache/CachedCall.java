@@ -185,7 +185,8 @@ final class CachedCall {
 
     /** Spring caches the elements of a {@code Flux} at its end, when the subscriber may already have modified them. */
     synchronized void copyElementsWith(UnaryOperator<Object> copier) {
-        elementCopier = copier;
+        UnaryOperator<Object> earlier = elementCopier; // Only some caches of the call may copy.
+        elementCopier = element -> copier.apply(earlier.apply(element));
     }
 
     private synchronized UnaryOperator<Object> elementCopier() {

@@ -92,7 +92,7 @@ final class SyncCacheInterceptor extends CacheInterceptor {
                 shared.trusted.trustResultOf(context.getMethod());
                 call.use(shared.transactions);
                 views.add(new OperationCache(shared, call, context.getOperation() instanceof CachePutOperation));
-                if (shared.cache.options().copyValues() && putsResult(context.getOperation())) {
+                if (call.isAsynchronous() && putsResult(context.getOperation())) {
                     call.copyElementsWith(shared::copyIfPossible);
                 }
             } else {

@@ -84,7 +84,8 @@ public record SyncCacheProperties(
      * @param maxValueSize Largest encoded value in Redis; a larger value stays in memory only.
      * @param feedLossPolicy Behaviour of reads while the node receives no invalidations: bypass-memory,
      *     serve-stale or fail.
-     * @param copyValues Whether each read returns a new copy, so that callers may modify cached values.
+     * @param copyValues Whether each read returns a new copy, so that callers may modify cached values. By default,
+     *     only mutable values are copied.
      */
     public record Options(
             @Nullable Duration timeToLive,
