@@ -9,6 +9,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.internal.service.TopicCacheStore;
 import io.distsync.internal.service.TopicRuntime;
@@ -253,6 +254,44 @@ public final class SyncService implements AutoCloseable {
     /** The asynchronous form of {@link #delete(Topic)}. */
     public <T> CompletableFuture<Boolean> deleteAsync(Topic<T> topic) {
         return runtime(topic).calls().deleteAsync(STATE);
+    }
+
+    /**
+     * Removes a topic with its state, its entries and its log, and returns whether it had a state or an entry. Views and
+     * listeners stay open and become empty. The topic can be written again, and its versions never repeat. Its fences remain,
+     * so a stale token stays stale.
+     *
+     * <p>The removal is not atomic. It deletes up to 256 entries in each commit, and the timeout applies to each step. A
+     * concurrent write is either removed too or kept.
+     *
+     * @throws IllegalArgumentException if the topic belongs to the library or to a {@linkplain TopicOwner recipe}
+     * @throws io.distsync.error.RejectedException if the backend cannot remove topics, or a Raft member runs an earlier
+     *     release; nothing is deleted
+     * @throws io.distsync.error.OutcomeUnknownException if the topic may be partly removed; call this method again
+     * @since 0.3.0
+     */
+    public boolean removeTopic(Topic<?> topic) {
+        return removable(topic).calls().remove();
+    }
+
+    /**
+     * The asynchronous form of {@link #removeTopic}. A write that starts before the future completes may be removed too.
+     *
+     * @since 0.3.0
+     */
+    public CompletableFuture<Boolean> removeTopicAsync(Topic<?> topic) {
+        return removable(topic).calls().removeAsync();
+    }
+
+    private TopicRuntime<?> removable(Topic<?> topic) {
+        OwnerDeclarations.ownerOf(topic.name()).ifPresent(prefix -> {
+            throw new IllegalArgumentException(
+                    "topic '" + topic.givenName() + "' cannot be removed, because the prefix '" + prefix
+                            + "' belongs to a recipe; use the methods of that recipe");
+        });
+        TopicRuntime<?> runtime = runtime(topic);
+        runtimes.release(topic.name());
+        return runtime;
     }
 
     /**

@@ -25,6 +25,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.read.TopicViews;
+import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.write.TopicCalls;
@@ -131,11 +132,11 @@ class ArchitectureTest {
             .because("TopicRuntime connects them");
 
     @ArchTest
-    static final ArchRule recipesUseTheEngineThroughThreeTypes = noClasses()
+    static final ArchRule recipesUseTheEngineThroughFewTypes = noClasses()
             .that(RECIPES)
             .should()
             .dependOnClassesThat(resideInAnyPackage(ENGINE)
-                    .and(not(belongToAnyOf(RecipeMap.class, RawTopic.class, FirstLoad.class))))
+                    .and(not(belongToAnyOf(RecipeMap.class, RawTopic.class, OwnerDeclarations.class, FirstLoad.class))))
             .because("a recipe is built on the API, and must not depend on how the engine works");
 
     @ArchTest

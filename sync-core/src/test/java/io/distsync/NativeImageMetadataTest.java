@@ -140,9 +140,9 @@ class NativeImageMetadataTest {
                         "io.distsync.cache.Twins$2 java.lang.Class.getMethod",
                         "io.distsync.cache.ValueOutline java.lang.reflect.Field.getName",
                         // The owners of topics, which have a metadata file of their own.
-                        "io.distsync.admin.OwnerDeclarations java.lang.Class.forName",
-                        "io.distsync.admin.OwnerDeclarations java.lang.Class.getClassLoader",
-                        "io.distsync.admin.OwnerDeclarations java.lang.ClassLoader.getResources",
+                        "io.distsync.internal.service.OwnerDeclarations java.lang.Class.forName",
+                        "io.distsync.internal.service.OwnerDeclarations java.lang.Class.getClassLoader",
+                        "io.distsync.internal.service.OwnerDeclarations java.lang.ClassLoader.getResources",
                         // The image builder registers the providers in META-INF/services.
                         "io.distsync.backup.Rules java.lang.Class.getClassLoader",
                         "io.distsync.backup.Rules java.util.ServiceLoader.load",

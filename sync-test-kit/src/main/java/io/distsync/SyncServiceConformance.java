@@ -57,6 +57,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Removal of topics")
+    class Removal extends TopicRemovalConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Validation")
     class Validation extends ValidationConformance {
         @Override

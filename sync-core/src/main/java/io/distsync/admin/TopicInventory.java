@@ -1,10 +1,10 @@
 package io.distsync.admin;
 
+import static io.distsync.internal.service.OwnerDeclarations.ownerOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.TopicOwner;
 import io.distsync.backend.Entry;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * consistent. This node cannot tell whether another node uses such a topic.
  */
 public final class TopicInventory implements ResourceKind {
-
-    /** The prefix of the topics that the library keeps for itself, such as the audit trail. */
-    private static final String LIBRARY = "sync.";
 
     private static final int MAX_VALUE_BYTES = 256 * 1024;
     private static final int EXCERPT_BYTES = 256;
@@ -221,12 +218,6 @@ public final class TopicInventory implements ResourceKind {
             case "remove" -> editor.remove();
             default -> throw action.unknown();
         }
-    }
-
-    private static Optional<String> ownerOf(String topic) {
-        return OwnerDeclarations.ownerOf(topic)
-                .map(TopicOwner::prefix)
-                .or(() -> topic.startsWith(LIBRARY) ? Optional.of(LIBRARY) : Optional.empty());
     }
 
     private Optional<Topic<?>> definitionOf(String topic) {

@@ -1,5 +1,6 @@
 package io.distsync.backend;
 
+import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations that the inventory, backups and restores need in addition to those of {@link SyncBackend}.
+ * The operations that the inventory, backups, restores and the removal of topics need in addition to those of {@link SyncBackend}.
  *
  * <p>Threads and failures follow the rules of {@code SyncBackend}. Each call does a bounded amount of work in the store, so it
  * does not delay commits. A read reflects every commit that completed before the call. No read creates a topic, or counts as a
@@ -104,5 +105,23 @@ public interface StoreAdmin {
      */
     default CompletionStage<Boolean> isFull(String topic) {
         return CompletableFuture.completedFuture(false);
+    }
+
+    /**
+     * Discards the log of a topic that has no entries, and gives the topic an idle time. The store then drops it like any idle
+     * topic, unless a commit sets other options first. The call has no effect if the topic is absent, has an entry, is being
+     * loaded or has another head. It is therefore safe to repeat, and a call with {@link Version#ABSENT} only tests whether the
+     * store can purge.
+     *
+     * <p>The head and the fences remain. So does the last commit if it has only deletions, so that subscribers can receive it. A
+     * retry of a discarded commit is {@link CommitResult.TooOld}. The default fails with {@link RejectedException}.
+     *
+     * @param idleMillis the {@linkplain TopicOptions#idleMillis() idle time}, from 1 ms to 1 day
+     * @return whether the topic was purged
+     * @since 0.3.0
+     */
+    default CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        return CompletableFuture.failedFuture(new RejectedException(
+                "topic '" + topic + "' cannot be removed, because the backend does not implement StoreAdmin.purge"));
     }
 }

@@ -72,7 +72,7 @@ final class LossCheck {
                     throw new NotAppliedException(
                             "the backup failed, because the store has lost data meanwhile: topic '"
                                     + witness.topic() + "' no longer has version " + witness.head()
-                                    + "; check the store, and keep the earlier backups");
+                                    + "; unless the application has removed it, check the store, and keep the earlier backups");
                 }
             });
         }

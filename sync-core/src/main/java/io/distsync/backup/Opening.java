@@ -5,6 +5,7 @@ import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicOptions;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.version.Limits;
 import java.util.Optional;
@@ -29,6 +30,16 @@ record Opening(
 
     Page page() {
         return reading.page();
+    }
+
+    /**
+     * Returns the options to restore. A removed topic has an idle time only while it is empty, so entries from before or after
+     * that moment must not receive it.
+     */
+    TopicOptions options() {
+        return details.entries() == 0 && !page().entries().isEmpty()
+                ? details.options().withIdleMillis(Long.MAX_VALUE)
+                : details.options();
     }
 
     /** Reads in two round trips. The result is empty if the store has dropped the topic. */

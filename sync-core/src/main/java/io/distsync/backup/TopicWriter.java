@@ -49,7 +49,7 @@ final class TopicWriter {
         this.observer = observer;
         start = new Item.Start(
                 topic,
-                details.options(),
+                opening.options(),
                 Opening.keepsLog(details) ? details.oldest() : opening.page().head());
     }
 

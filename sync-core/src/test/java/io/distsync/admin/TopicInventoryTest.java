@@ -9,6 +9,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.testsupport.docs.Repository;
 import java.util.List;
 import java.util.stream.LongStream;

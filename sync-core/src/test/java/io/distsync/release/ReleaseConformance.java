@@ -214,6 +214,20 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
     }
 
     @Test
+    void publishedNodeFollowsARemovalAndWritesTheTopicAgain() {
+        published.appendEntries("removed", 3);
+        eventually().until(() -> published.replica("removed").size() == 4);
+        Version before = published.head("removed");
+
+        current.removeTopic("removed");
+
+        eventually().until(() -> published.replica("removed").isEmpty());
+        published.appendEntries("removed", 1);
+        assertThat(current.stored("removed")).hasSize(2).containsEntry("total", "1");
+        assertThat(current.head("removed")).isGreaterThan(before);
+    }
+
+    @Test
     void tokenOfEarlierHolderIsRejected() {
         assertOlderTokenRejected("fenced:1", published, current);
         assertOlderTokenRejected("fenced:2", current, published);

@@ -61,4 +61,7 @@ interface TopicCommands {
 
     /** Returns the stored JSON of every entry of a topic. */
     Map<String, String> stored(String topic);
+
+    /** Releases before 0.3.0 lack this command. */
+    void removeTopic(String map);
 }

@@ -227,4 +227,9 @@ final class TopicNode implements TopicCommands {
                         stored.put(entry.key(), new String(entry.payload().bytes(), StandardCharsets.UTF_8)));
         return stored;
     }
+
+    @Override
+    public void removeTopic(String map) {
+        service.removeTopic(numbers(map));
+    }
 }

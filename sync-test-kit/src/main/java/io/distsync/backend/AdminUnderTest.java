@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,11 @@ record AdminUnderTest(StoreAdmin async) {
 
     /** Returns whether the cases that take this type as a parameter are skipped. The backends of distsync never skip them. */
     static boolean isLacking(SyncBackend client) {
-        return client.admin().isEmpty()
-                && !BUILT_IN.matcher(client.unwrap().getClass().getPackageName())
-                        .matches();
+        return client.admin().isEmpty() && !isBuiltIn(client);
+    }
+
+    static boolean isBuiltIn(SyncBackend client) {
+        return BUILT_IN.matcher(client.unwrap().getClass().getPackageName()).matches();
     }
 
     /** Reads all pages. */
@@ -90,5 +93,9 @@ record AdminUnderTest(StoreAdmin async) {
 
     long epochFloor() {
         return answer(async.readEpochFloor());
+    }
+
+    boolean purge(TopicUnderTest topic, Version head, Duration idle) {
+        return answer(async.purge(topic.name(), head, idle.toMillis()));
     }
 }

@@ -86,6 +86,10 @@ public abstract class SyncBackendConformance {
     class Inventory extends InventoryCases {}
 
     @Nested
+    @DisplayName("Purging topics")
+    class Purges extends PurgeCases {}
+
+    @Nested
     @DisplayName("Loading topics")
     class Loads extends LoadCases {}
 

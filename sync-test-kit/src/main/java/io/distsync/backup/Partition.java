@@ -138,6 +138,11 @@ final class Partition implements SyncBackend, StoreAdmin {
         return admin.readEpochFloor();
     }
 
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        return admin.purge(prefix + topic, head, idleMillis);
+    }
+
     private String shown(String topic) {
         return topic.substring(prefix.length());
     }

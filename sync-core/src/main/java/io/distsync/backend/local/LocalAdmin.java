@@ -78,4 +78,9 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
         topics.raiseEpoch(minimum);
         return CompletableFuture.completedFuture(null);
     }
+
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        return CompletableFuture.completedFuture(backend.purge(topic, head, idleMillis));
+    }
 }

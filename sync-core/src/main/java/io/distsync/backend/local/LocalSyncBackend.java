@@ -215,6 +215,17 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         scheduleSweep();
     }
 
+    boolean purge(String topic, Version head, long idleMillis) {
+        boolean purged = inExisting(topic, false, store -> {
+            locks.requireFree(topic);
+            boolean applied = store.purge(head, idleMillis, time.epochMillis());
+            topics.track(store);
+            return applied;
+        });
+        scheduleSweep();
+        return purged;
+    }
+
     /** Time stands still in a topic that a transaction has locked, because an expiry would move its head. */
     long now(TopicStore store) {
         return store.dependsOnTime() && !locks.isLocked(store.topic()) ? time.epochMillis() : 0;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the scripts for the inventory, backups and restores (ADR 0011). */
+/** Runs the scripts for the inventory, backups, restores and removals (ADR 0011). */
 final class RedisStoreAdmin implements StoreAdmin {
 
     /** Redis copies each field that a scan visits, and half of the fields of a state are payloads. */
@@ -97,10 +97,14 @@ final class RedisStoreAdmin implements StoreAdmin {
         if (dueMillis == Long.MAX_VALUE) {
             return CompletableFuture.completedFuture(null);
         }
-        int slot = names.slot(part.topic());
+        return announceSweep(part.topic(), dueMillis);
+    }
+
+    private CompletionStage<Void> announceSweep(String topic, long dueMillis) {
+        int slot = names.slot(topic);
         dueSlots.expect(slot, dueMillis);
         return dueSlots.announce(slot).exceptionally(failure -> {
-            throw Failures.ofRead(part.topic(), failure);
+            throw Failures.ofRead(topic, failure);
         });
     }
 
@@ -122,5 +126,21 @@ final class RedisStoreAdmin implements StoreAdmin {
             Replies.requireKind("M", topic, reply);
             return reply.get(1).equals(1L);
         });
+    }
+
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        if (head.isAbsent()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        byte[][] arguments = ScriptArguments.purge(topic, head, idleMillis);
+        return announceSweep(topic, idleMillis)
+                .thenCompose(announced -> router.sendCommit(
+                        topic,
+                        server -> server.run(Kind.PURGE, names.keys(topic), arguments)
+                                .thenApply(reply -> {
+                                    Replies.requireKind("P", topic, reply);
+                                    return Replies.number(reply, 1) == 1;
+                                })));
     }
 }

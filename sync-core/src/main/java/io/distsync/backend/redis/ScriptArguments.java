@@ -194,6 +194,10 @@ final class ScriptArguments {
         add(idle(options));
     }
 
+    static byte[][] purge(String topic, Version head, long idleMillis) {
+        return new byte[][] {ascii(topic), VersionEncoding.bytes(head), ascii(idleMillis)};
+    }
+
     static long idle(TopicOptions options) {
         return options.idleMillis() == Long.MAX_VALUE ? 0 : options.idleMillis();
     }

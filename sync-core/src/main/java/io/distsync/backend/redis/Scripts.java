@@ -44,12 +44,13 @@ final class Scripts {
         FENCES,
         FULL,
         LOAD,
+        PURGE,
         RAISE;
 
         /** Returns whether the writes of the script wait for Redis replicas. */
         boolean commits() {
             return switch (this) {
-                case COMMIT, UPDATE, PUT, QUEUE, APPEND, LOAD, RAISE -> true;
+                case COMMIT, UPDATE, PUT, QUEUE, APPEND, LOAD, PURGE, RAISE -> true;
                 default -> false;
             };
         }

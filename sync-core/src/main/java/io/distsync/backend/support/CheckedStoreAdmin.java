@@ -15,6 +15,7 @@ import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the arguments of a backend's {@link StoreAdmin}, and rejects calls after the backend has closed. */
@@ -91,6 +92,16 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
     public CompletionStage<Boolean> isFull(String topic) {
         Limits.checkTopic(topic);
         return backend.callIfOpen(() -> admin.isFull(topic));
+    }
+
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        Limits.checkTopic(topic);
+        requireNonNull(head, "head");
+        if (idleMillis < 1 || idleMillis > TimeUnit.DAYS.toMillis(1)) {
+            throw new IllegalArgumentException("idle time must be from 1 ms to 1 day, but is " + idleMillis + " ms");
+        }
+        return backend.callIfOpen(() -> admin.purge(topic, head, idleMillis));
     }
 
     private static void checkLimit(int limit) {

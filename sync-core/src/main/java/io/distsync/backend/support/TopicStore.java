@@ -416,6 +416,25 @@ public final class TopicStore {
         return Optional.of(new TopicDetails(head(), log.base(), table.values().size(), bytes, longestLease, options));
     }
 
+    /**
+     * Implements {@link StoreAdmin#purge}. The backend then {@linkplain TopicStores#track tracks} the topic.
+     *
+     * @since 0.3.0
+     */
+    public boolean purge(Version head, long idleMillis, long now) {
+        if (loading || !table.values().isEmpty() || !head().equals(head)) {
+            return false;
+        }
+        advanceClock(now);
+        int last = log.size() - 1;
+        boolean keepsLast =
+                last >= 0 && ChangeLog.effective(log.outcomes(last)).stream().allMatch(Change::isTombstone);
+        trim(keepsLast ? last : log.size());
+        options = options.withIdleMillis(idleMillis);
+        lastUsedMillis = nowMillis;
+        return true;
+    }
+
     /** Implements {@link StoreAdmin#peek}. The call changes nothing; it omits the entries whose leases are due. */
     public Page inspect(Selection selection, int maxBytes, long now) {
         boolean isRange = selection instanceof Selection.Range;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The {@link TopicRuntime}s of a service, by topic name.
  *
  * <p>An application may use any number of topics with an idle expiry, for example one topic per order. Their runtimes
- * are weakly referenced and live only while a map, handle, subscription or pending operation uses them. All other
- * runtimes live as long as the service.
+ * are weakly referenced and live only while a map, handle, subscription or pending operation uses them. So do the
+ * runtimes of removed topics. All other runtimes live as long as the service.
  */
 public final class TopicRuntimes {
 
@@ -31,7 +31,7 @@ public final class TopicRuntimes {
         private final String name;
 
         @SuppressWarnings("UnusedVariable") // prevents garbage collection
-        private final @Nullable TopicRuntime<?> pinned;
+        private volatile @Nullable TopicRuntime<?> pinned;
 
         RuntimeReference(TopicRuntime<?> runtime, ReferenceQueue<TopicRuntime<?>> cleared) {
             super(runtime, cleared);
@@ -60,6 +60,14 @@ public final class TopicRuntimes {
             if (runtime != null) {
                 return runtime;
             }
+        }
+    }
+
+    /** Lets the topic's runtime live only while it is in use. */
+    public void release(String name) {
+        RuntimeReference reference = references.get(name);
+        if (reference != null) {
+            reference.pinned = null;
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backend call that changes no entry and is safe to repeat: a read or a lease renewal. It bypasses the pipeline's queue. While
+ * A backend call that changes no entry and is safe to repeat: a read, a lease renewal or a purge. It bypasses the pipeline's queue. While
  * the store is unreachable, it retries until it expires or is cancelled.
  *
  * @param <A> the type of the backend's reply

@@ -130,6 +130,16 @@ public final class TopicCalls<T> {
         return new FencedUpdate<>(client, pipeline, tokens, function).start();
     }
 
+    /** Deletes all entries and the log, and returns whether an entry existed. */
+    public boolean remove() {
+        return new TopicRemoval<>(client, pipeline).run();
+    }
+
+    /** Starts a {@link #remove}. */
+    public CompletableFuture<Boolean> removeAsync() {
+        return new TopicRemoval<>(client, pipeline).start();
+    }
+
     // --- calls that change no entry ---------------------------------------------------------------------------------
 
     /** Reads one entry. */

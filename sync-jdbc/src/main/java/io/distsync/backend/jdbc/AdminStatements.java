@@ -21,6 +21,13 @@ interface AdminStatements {
      */
     record Name(String stored, boolean used) {}
 
+    /** The result of one step of a purge. */
+    enum Purge {
+        REFUSED,
+        UNFINISHED,
+        DONE
+    }
+
     /** Returns the first names from {@code low} (inclusive) to {@code high} (exclusive), in the order of their characters. */
     List<Name> names(Connection connection, String low, String high, int limit) throws SQLException;
 
@@ -41,4 +48,8 @@ interface AdminStatements {
 
     /** Returns the highest of the raised epoch and the epochs of dropped topics, for every prefix. */
     long epochFloor(Connection connection) throws SQLException;
+
+    /** Makes one bounded step of {@link io.distsync.backend.StoreAdmin#purge}, starting with the oldest commits. */
+    Purge purge(Connection connection, String topic, Version head, long idleMillis, Dialect.Locking locking)
+            throws SQLException;
 }

@@ -10,6 +10,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.util.List;
@@ -94,6 +95,26 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
         return read(
                 "the read of the epoch floor",
                 (dialect, connection) -> dialect.admin().epochFloor(connection));
+    }
+
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        if (head.isAbsent()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        String stored = settings.stored(topic);
+        return writer.submit(
+                        stored,
+                        "the purge of topic '" + topic + "'",
+                        Workers.Effect.WRITE,
+                        (dialect, connection, locking) ->
+                                dialect.admin().purge(connection, stored, head, idleMillis, locking))
+                .thenCompose(step -> step == AdminStatements.Purge.UNFINISHED
+                        ? purge(topic, head, idleMillis).exceptionally(failure -> {
+                            throw new OutcomeUnknownException(
+                                    "the log of topic '" + topic + "' is partly purged", failure);
+                        })
+                        : CompletableFuture.completedFuture(step == AdminStatements.Purge.DONE));
     }
 
     /** The wait for a turn counts towards the timeout. */

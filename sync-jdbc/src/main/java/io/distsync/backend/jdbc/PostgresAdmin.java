@@ -31,6 +31,32 @@ import org.jspecify.annotations.Nullable;
 /** Calls the functions for the inventory, backups and restores. */
 record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
 
+    /**
+     * Layout 1 has no function for a purge. One statement suffices: if the head is unchanged after the wait for its lock, the
+     * snapshot has the whole log. {@code sync_epoch_floor} fails while a dump is being restored.
+     */
+    private static final String PURGE = """
+            WITH head AS (
+                SELECT topic, revision, base_revision FROM @schema@.sync_topic
+                WHERE topic = ? AND ARRAY[epoch, revision, link] = ? AND entries = 0 AND loaded_parts IS NULL
+                    AND (SELECT @schema@.sync_begin(false, ?) AND @schema@.sync_epoch_floor() >= 0)
+                FOR NO KEY UPDATE),
+            trimmed AS (
+                DELETE FROM @schema@.sync_log WHERE ctid = ANY (ARRAY(
+                    SELECT ctid FROM @schema@.sync_log
+                    WHERE topic = (SELECT topic FROM head) AND revision > (SELECT base_revision FROM head)
+                        AND (revision < (SELECT revision FROM head) OR kinds !~ '^[de]+$')
+                    ORDER BY revision LIMIT @limit@))
+                RETURNING epoch, revision, link),
+            base AS (SELECT * FROM trimmed ORDER BY revision DESC LIMIT 1)
+            UPDATE @schema@.sync_topic SET
+                base_epoch = coalesce((SELECT epoch FROM base), base_epoch),
+                base_revision = coalesce((SELECT revision FROM base), base_revision),
+                base_link = coalesce((SELECT link FROM base), base_link),
+                idle_millis = ?, used_at = @schema@.sync_now(), review_at = @schema@.sync_now() + ?
+            WHERE topic = (SELECT topic FROM head)
+            RETURNING (SELECT count(*) FROM trimmed) < @limit@""".replace("@limit@", "512");
+
     @Override
     public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
         return dialect.call(
@@ -118,6 +144,21 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 false,
                 arguments -> {},
                 row -> PostgresDialect.only(row).getLong(1));
+    }
+
+    @Override
+    public Purge purge(Connection connection, String topic, Version head, long idleMillis, Dialect.Locking locking)
+            throws SQLException {
+        return dialect.call(
+                connection,
+                PURGE.replace("@schema@", PostgresSchema.quote(dialect.schema())),
+                false,
+                arguments -> {
+                    arguments.text(topic).bigints(numbers(Stream.of(head)));
+                    arguments.millis(locking.timeout());
+                    arguments.bigint(idleMillis).bigint(idleMillis);
+                },
+                row -> !row.next() ? Purge.REFUSED : row.getBoolean(1) ? Purge.DONE : Purge.UNFINISHED);
     }
 
     private static List<Name> toNames(ResultSet rows) throws SQLException {

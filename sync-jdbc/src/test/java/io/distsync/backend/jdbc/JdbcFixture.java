@@ -56,7 +56,8 @@ public final class JdbcFixture implements BackendFixture {
         if (holds("to_regclass('clock') IS NULL")) {
             execute("CREATE SCHEMA " + schema + ";" + PostgresSchema.script() + ";"
                     + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
-                    + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
+                    + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM " + schema
+                    + ".clock'");
         } else {
             execute(forEachTable("DELETE FROM %s WHERE topic <> '';") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
                     + "UPDATE sync_topic SET next_epoch = 0;"

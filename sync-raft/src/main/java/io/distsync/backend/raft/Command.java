@@ -7,6 +7,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicPart;
 import io.distsync.error.RejectedException;
+import io.distsync.version.Version;
 import java.util.List;
 
 /**
@@ -92,6 +93,14 @@ sealed interface Command<R> {
         @Override
         public Long applyTo(Topics topics) {
             return topics.raiseEpoch(minimum);
+        }
+    }
+
+    /** Discards the log of an empty topic, and returns whether it did so. Requires {@link Format#WITH_PURGES}. */
+    record Purge(String topic, Version head, long idleMillis) implements Command<Boolean> {
+        @Override
+        public Boolean applyTo(Topics topics) {
+            return topics.purge(topic, head, idleMillis);
         }
     }
 

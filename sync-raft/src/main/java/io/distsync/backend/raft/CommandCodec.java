@@ -42,6 +42,8 @@ final class CommandCodec {
                 writePart(out.number('P'), load.part());
             } else if (command instanceof Command.RaiseEpoch raise) {
                 out.number('M').number(raise.minimum());
+            } else if (command instanceof Command.Purge purge) {
+                out.number('U').text(purge.topic()).version(purge.head()).number(purge.idleMillis());
             } else {
                 out.number('S').list(((Command.Sweep) command).names(), out::text);
             }
@@ -62,6 +64,7 @@ final class CommandCodec {
             case 'D' -> new Command.Digest();
             case 'P' -> new Command.Load(readPart(in));
             case 'M' -> new Command.RaiseEpoch(in.number());
+            case 'U' -> new Command.Purge(in.text(), in.version(), in.number());
             default -> throw Decoder.unknown("command", tag);
         };
     }

@@ -12,6 +12,9 @@ final class Format {
     static final int FIRST = 1;
     static final int CURRENT = 2;
 
+    /** Adds {@link Command.Purge} to the log, but nothing to a snapshot. A cluster needs it only once it removes a topic. */
+    static final int WITH_PURGES = 3;
+
     private Format() {}
 
     /** Returns the format of a state with the given {@linkplain StateSnapshot#epochs() epochs}. */

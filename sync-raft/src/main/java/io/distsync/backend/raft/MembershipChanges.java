@@ -107,7 +107,7 @@ final class MembershipChanges {
                 return rejected(
                         "the node at " + address + " is configured as '" + peer.name() + "' at " + peer.address());
             }
-            if (greeting.format() < group.topics().format()) {
+            if (greeting.format() < group.topics().logFormat()) {
                 return rejected(
                         "the node at " + address + " runs an earlier release, which cannot read the log; upgrade it");
             }

@@ -121,6 +121,11 @@ final class OfflineExport {
         }
 
         @Override
+        public CompletionStage<Void> requirePurges() {
+            return completedFuture(null);
+        }
+
+        @Override
         public void attach(Feed feed) {}
 
         @Override

@@ -106,6 +106,14 @@ final class RaftStoreAdmin implements StoreAdmin {
         return isolate(store.current().thenApply(current -> current.topics().epochFloor()));
     }
 
+    @Override
+    public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
+        return isolate(store.requirePurges()
+                .thenCompose(supported -> head.isAbsent()
+                        ? completedFuture(false)
+                        : store.write(new Command.Purge(topic, head, idleMillis))));
+    }
+
     /** A member of format 1 would stop at the command. */
     private <R> CompletionStage<R> writeIfUpgraded(Command<R> command) {
         if (upgraded) {

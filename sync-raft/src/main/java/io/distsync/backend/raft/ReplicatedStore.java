@@ -121,6 +121,11 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         return current().thenCompose(upToDate -> router.readClock());
     }
 
+    @Override
+    public CompletionStage<Void> requirePurges() {
+        return current().thenCompose(upToDate -> router.requirePurges());
+    }
+
     private long deadlineNanos() {
         return clock.nanos() + settings.requestTimeout().toNanos();
     }

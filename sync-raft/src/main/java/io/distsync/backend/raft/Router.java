@@ -177,11 +177,19 @@ final class Router implements LeaderLink {
                         : transport.call(voter, new Request.Term()));
     }
 
+    /** Implements {@link Store#requirePurges}. */
+    CompletionStage<Void> requirePurges() {
+        RunningGroup current = group;
+        return current == null
+                ? failedFuture(new BackendUnavailableException("Raft member '" + settings.name() + "' is not running"))
+                : PurgeSurvey.take(current, transport);
+    }
+
     Reply.Greeting greeting() {
         return new Reply.Greeting(
                 identity.get(),
                 settings.voters().keySet().stream().sorted().toList(),
-                Format.CURRENT,
+                Format.WITH_PURGES,
                 hasMajority,
                 group().map(RunningGroup::lineage).orElse(Lineage.UNKNOWN));
     }

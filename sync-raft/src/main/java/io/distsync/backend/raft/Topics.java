@@ -89,6 +89,9 @@ final class Topics {
     /** The entries that opened an epoch, oldest first. The list is immutable. */
     private volatile List<Lineage> epochs;
 
+    /** Whether this instance has applied a purge. Snapshots omit it, so that release 0.2.0 can read them. */
+    private volatile boolean hasPurged;
+
     /** The estimated memory of all topics. */
     private long bytes;
 
@@ -242,6 +245,11 @@ final class Topics {
         return total - bytes;
     }
 
+    boolean purge(String topic, Version head, long idleMillis) {
+        hasPurged = true;
+        return use(topic, false, store -> store.purge(head, idleMillis, logMillis));
+    }
+
     private void markOrDrop(String name, TopicStore store) {
         if (idleSince.remove(name) == null) {
             idleSince.put(name, logMillis);
@@ -315,6 +323,11 @@ final class Topics {
 
     int format() {
         return Format.of(epochs);
+    }
+
+    /** Returns the format that a member needs to read the applied entries. */
+    int logFormat() {
+        return hasPurged ? Format.WITH_PURGES : format();
     }
 
     /** Returns the estimated memory of the state. */

@@ -63,6 +63,8 @@ interface MemberOperations {
 
     void raiseEpoch(long minimum);
 
+    void removeTopic(String topic);
+
     /** Makes the commits of a {@link StoredSample} and returns their outcomes. A second call retries them. */
     List<String> writeSample(String name);
 

@@ -8,6 +8,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The change from the first format of the log to the second, with members of the release that knows only the first. */
+/** The changes of the log's format, with members of the releases that know only an earlier one. */
 @FullBuildTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RaftFormatTest {
@@ -143,6 +144,44 @@ class RaftFormatTest {
                     .extracting(Entry::version)
                     .containsExactly(last);
         }
+    }
+
+    @Test
+    @DisplayName("A21: a removal is refused beside a member of 0.2.0, and prevents a rollback until the next snapshot")
+    void removalNeedsUpgradedMembers() {
+        Release previous = new Release("0.2.0");
+        try (ProcessCluster cluster = new ProcessCluster(directory, MemberNetwork.direct("a", "b", "c"))) {
+            cluster.start("a", NEW);
+            cluster.start("b", NEW);
+            cluster.start("c", previous);
+            Version old = write(cluster, "c");
+            assertRemovalIsRefused(cluster, "'c' runs a release before 0.3.0");
+            cluster.stop(List.of("c"));
+            assertRemovalIsRefused(cluster, "'c' has reported its release");
+            assertThat(cluster.on("a").read("topic").state().version()).isEqualTo(old);
+
+            cluster.start("c", NEW);
+            eventually("the topic is removed")
+                    .untilAsserted(() -> cluster.on("a").removeTopic("topic"));
+            cluster.stop(List.of("c"));
+            write(cluster, "b");
+            eventually("a majority suffices")
+                    .untilAsserted(() -> cluster.on("b").removeTopic("topic"));
+
+            cluster.start("c", NEW);
+            cluster.awaitStatus("c", "is ready", RaftStatus::ready);
+            cluster.purgeLogs(cluster.names());
+            cluster.restart("c", previous);
+            assertThat(write(cluster, "c")).isGreaterThan(old);
+            assertRemovalIsRefused(cluster, "'c' runs a release before 0.3.0");
+        }
+    }
+
+    private static void assertRemovalIsRefused(ProcessCluster cluster, String reason) {
+        eventually("the removal is refused")
+                .untilAsserted(() -> assertThatThrownBy(() -> cluster.on("a").removeTopic("topic"))
+                        .isInstanceOf(NotAppliedException.class)
+                        .hasMessageContaining(reason));
     }
 
     private static Version write(ProcessCluster cluster, String member) {

@@ -245,6 +245,11 @@ public final class RaftMemberProcess implements MemberOperations {
     }
 
     @Override
+    public void removeTopic(String topic) {
+        service.removeTopic(ledger(topic));
+    }
+
+    @Override
     public void raiseEpoch(long minimum) {
         backend.admin().orElseThrow().raiseEpoch(minimum).toCompletableFuture().join();
     }

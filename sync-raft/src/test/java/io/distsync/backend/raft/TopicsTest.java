@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
@@ -21,6 +22,7 @@ import io.distsync.testsupport.random.RandomValues;
 import io.distsync.version.Version;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,6 +87,28 @@ class TopicsTest {
     }
 
     @Test
+    void snapshotAfterAPurgeHasNoOldValueAndRestoresTheSameState() throws IOException {
+        Topics topics = new Topics(StateSnapshot.EMPTY);
+        Mutation put = Mutation.put("a", Payload.ofBytes("secret".getBytes(ISO_8859_1)));
+        Command<?> write =
+                new Command.Write(Commit.of("cart", new RequestId(1, 1), Version.ABSENT, List.of(), List.of(put)));
+        Command<?> delete = new Command.Write(
+                Commit.of("cart", new RequestId(1, 2), Version.ABSENT, List.of(), List.of(Mutation.delete("a"))));
+        topics.apply(1, 1, entry(0, write));
+        topics.apply(1, 2, entry(0, delete));
+        assertThat(new String(bytes(topics), ISO_8859_1)).contains("secret");
+
+        topics.apply(
+                1, 3, entry(0, new Command.Purge("cart", topics.entries("cart").head(), 500)));
+
+        assertThat(new String(bytes(topics), ISO_8859_1)).doesNotContain("secret");
+        Topics restored = new Topics(StateSnapshot.readFrom(new ByteArrayInputStream(bytes(topics))));
+        assertThat(restored.bytes()).isEqualTo(topics.bytes());
+        assertThat(restored.dueSweep(500)).isPresent().isEqualTo(topics.dueSweep(500));
+        assertThat(restored.apply(1, 4, entry(0, write))).isEqualTo(topics.apply(1, 4, entry(0, write)));
+    }
+
+    @Test
     void proposalHasNoEffectInAnotherTerm() {
         Topics topics = new Topics(StateSnapshot.EMPTY);
 
@@ -139,6 +163,7 @@ class TopicsTest {
                                 new Command.Trim(List.of("x")),
                                 new Command.Digest(),
                                 new Command.RaiseEpoch(9),
+                                new Command.Purge("x", new Version(1, 2, 3), 4),
                                 LOADED)
                         .map(command -> HexFormat.of().formatHex(CommandCodec.encode(command))))
                 .containsExactly(
@@ -147,6 +172,7 @@ class TopicsTest {
                         "54010178",
                         "44",
                         "4d09",
+                        "55017801020304",
                         "500566697273740001e8070001ffffffffffffffff7f05030700000101620000");
         assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("020207000102e907");
     }

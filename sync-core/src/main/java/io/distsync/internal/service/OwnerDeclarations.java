@@ -1,4 +1,4 @@
-package io.distsync.admin;
+package io.distsync.internal.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,22 +11,27 @@ import java.util.List;
 import java.util.Optional;
 
 /** Initializes the classes that declare a {@link TopicOwner}, so that a node also knows the topics of recipes that it does not use. */
-final class OwnerDeclarations {
+public final class OwnerDeclarations {
 
     /** Each jar may have this resource, with one class name on each line. */
-    static final String RESOURCE = "META-INF/distsync/topic-owners";
+    public static final String RESOURCE = "META-INF/distsync/topic-owners";
+
+    /** The prefix of the topics that the library keeps for itself, such as the audit trail. */
+    private static final String LIBRARY = "sync.";
 
     private static volatile boolean loaded;
 
     private OwnerDeclarations() {}
 
-    /** Returns the owner of a topic among all recipes on the class path. */
-    static Optional<TopicOwner> ownerOf(String topic) {
+    /** Returns the prefix by which the library, or any recipe on the class path, owns a topic. */
+    public static Optional<String> ownerOf(String topic) {
         if (!loaded) { // Racing threads initialize the same classes, which is harmless.
             initialize(TopicOwner.class.getClassLoader());
             loaded = true;
         }
-        return TopicOwner.of(topic);
+        return TopicOwner.of(topic)
+                .map(TopicOwner::prefix)
+                .or(() -> topic.startsWith(LIBRARY) ? Optional.of(LIBRARY) : Optional.empty());
     }
 
     private static void initialize(ClassLoader loader) {

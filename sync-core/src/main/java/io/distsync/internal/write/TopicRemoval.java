@@ -1,0 +1,158 @@
+package io.distsync.internal.write;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.distsync.CommitOutcome;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.StoreAdmin;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Removes a topic: deletes its entries in ordinary commits, and then {@linkplain StoreAdmin#purge purges} the empty topic
+ * (ADR 0046). Each step is an operation with a timeout of its own, because a large map needs many steps.
+ */
+final class TopicRemoval<T> extends Operation<T, Boolean> {
+
+    /* Threads. Steps never overlap, and the future of each step publishes the fields to the next one. */
+
+    /** The time for which the store keeps the head. A running backup would take a missing head for lost data. */
+    private static final Duration IDLE = Duration.ofMinutes(10);
+
+    private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+    private static final int MAX_ROUNDS = 20;
+
+    private final UpdatePipeline<T> pipeline;
+
+    private Supplier<CompletableFuture<?>> next = this::requireSupport;
+    private boolean begun;
+    private boolean existed;
+    private int rounds;
+
+    TopicRemoval(TopicClient<T> client, UpdatePipeline<T> pipeline) {
+        super(client);
+        this.pipeline = pipeline;
+        client.requireOpen();
+        client.requireNotHeld(List.of());
+    }
+
+    /** Runs all steps on the calling thread. */
+    boolean run() {
+        markBlocking();
+        advance();
+        return result();
+    }
+
+    CompletableFuture<Boolean> start() {
+        setDeadline(client().context().time().nanos() + NO_TIMEOUT.toNanos());
+        advance();
+        return future();
+    }
+
+    private void advance() {
+        try {
+            while (!isDone()) {
+                CompletableFuture<?> step = next.get();
+                if (!step.isDone()) {
+                    var unused = step.thenRun(this::advance).exceptionally(failure -> {
+                        onFailure(unwrap(failure));
+                        return null;
+                    });
+                    return;
+                }
+                step.join();
+            }
+        } catch (RuntimeException e) {
+            onFailure(unwrap(e));
+        }
+    }
+
+    /** A store that cannot purge must refuse before anything is deleted. */
+    private CompletableFuture<?> requireSupport() {
+        return purge(Version.ABSENT).thenRun(() -> next = this::deleteState);
+    }
+
+    /** The commit also puts the removal behind the writes that this node has already queued. */
+    private CompletableFuture<?> deleteState() {
+        return markSent() ? delete(List.of("")) : completedFuture(null);
+    }
+
+    private CompletableFuture<?> delete(List<String> keys) {
+        CommitOperation<T> commit = new CommitOperation<>(
+                client(), List.of(), keys.stream().map(Mutation::delete).toList(), Selection.none());
+        return (isBlocking() ? completedFuture(pipeline.run(commit)) : pipeline.start(commit, null))
+                .thenAccept(outcome -> {
+                    begun = true;
+                    existed |= ((CommitOutcome.Committed<T>) outcome)
+                            .written().stream().anyMatch(CommitOutcome.Written::effective);
+                    next = this::readPage;
+                });
+    }
+
+    private CompletableFuture<?> readPage() {
+        return send(ReadOperation.of(client(), Selection.first("", Limits.MAX_MUTATIONS), Function.identity()))
+                .thenCompose(this::onPage);
+    }
+
+    private CompletableFuture<?> onPage(Page page) {
+        if (isDone()) {
+            return completedFuture(null);
+        }
+        if (!page.more() && ++rounds > MAX_ROUNDS) {
+            throw new RejectedException("other calls keep writing to it");
+        }
+        if (!page.entries().isEmpty() || page.more()) {
+            return delete(page.entries().stream().map(Entry::key).toList());
+        }
+        return purge(page.head()).thenAccept(purged -> {
+            if (purged || page.head().isAbsent()) {
+                succeed(existed);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> purge(Version head) {
+        StoreAdmin admin = client().context()
+                .backend()
+                .admin()
+                .orElseThrow(
+                        () -> new RejectedException(
+                                "topic '" + client().givenName()
+                                        + "' cannot be removed, because the backend has no StoreAdmin; a wrapper must forward admin() or unwrap()"));
+        return send(new ReadOperation<>(
+                client(), () -> admin.purge(format().topic().name(), head, IDLE.toMillis()), purged -> purged));
+    }
+
+    private <R> CompletableFuture<R> send(ReadOperation<T, ?, R> request) {
+        return isBlocking() ? completedFuture(request.run()) : request.start(null);
+    }
+
+    private void onFailure(Throwable failure) {
+        fail(
+                begun
+                        ? new OutcomeUnknownException(
+                                "topic '" + client().givenName() + "' may be partly removed, so remove it again: "
+                                        + failure.getMessage(),
+                                failure)
+                        : failure);
+    }
+
+    /** The step that has failed is already counted. */
+    @Override
+    void onDone() {}
+
+    @Override
+    void scheduleWakeUp() {
+        wakeCaller();
+    }
+}
