@@ -40,7 +40,9 @@ final class Footprints {
     /** Returns the rows of the table. */
     static List<String> measure() {
         try (Fixture fixture = new Fixture()) {
-            SyncService node = fixture.service(fixture.backend(fixture.startRedis()));
+            RedisServer redis = fixture.startRedis();
+            SyncService node = fixture.service(fixture.backend(redis));
+            SyncMap<String> entries = node.map(TOPIC);
             SyncCache<String, String> cache = fixture.own(SyncCaches.using(node))
                     .cache("sizes", String.class, CacheOptions.defaults().withMaximumSize(10L * COUNT));
             Checks.eventually("the cache is connected", () -> cache.mode() == CacheMode.NORMAL);
@@ -50,6 +52,19 @@ final class Footprints {
             List<DistributedSync<String>> handles = Collections.synchronizedList(new ArrayList<>());
             fixture.onClose(() -> handles.forEach(DistributedSync::close));
             return List.of(
+                    row(
+                            "Redis memory of a map entry of 100 bytes",
+                            THREADS,
+                            i -> entries.put("stored:" + i, VALUE),
+                            () -> usedMemory(redis)),
+                    row(
+                            "Redis memory of a state of 100 bytes",
+                            THREADS,
+                            i -> node.send(TOPIC.withName("stored:" + i), VALUE),
+                            () -> usedMemory(redis)),
+                    heap(
+                            "Heap of a state of 100 bytes that the node has written",
+                            i -> node.send(TOPIC.withName("written:" + i), VALUE)),
                     heap("Heap of a handle", i -> handles.add(node.sync(topic(i)))),
                     heap("Heap of a near cache entry, without its value", i -> cache.put("item:" + i, VALUE)),
                     heap("Heap of a map entry of 100 bytes in a Raft member", i -> map.put("key:" + i, VALUE)),
@@ -71,11 +86,12 @@ final class Footprints {
         RedisServer redis = fixture.startRedis();
         Journal journal = ServiceJournal.open(fixture, fixture.service(fixture.backend(redis)));
         return row(
-                item,
-                threads,
-                i -> journal.append("order-" + i % THREADS, ItemAdded.SAMPLE),
-                () -> Long.parseLong(
-                        String.valueOf(redis.call("INFO", "memory")).replaceAll("(?s).*used_memory:(\\d+).*", "$1")));
+                item, threads, i -> journal.append("order-" + i % THREADS, ItemAdded.SAMPLE), () -> usedMemory(redis));
+    }
+
+    private static long usedMemory(RedisServer redis) {
+        return Long.parseLong(
+                String.valueOf(redis.call("INFO", "memory")).replaceAll("(?s).*used_memory:(\\d+).*", "$1"));
     }
 
     /** The first items also load classes and fill buffers, so only the second batch counts. */
