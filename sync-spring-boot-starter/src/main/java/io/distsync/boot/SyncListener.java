@@ -45,11 +45,23 @@ import java.lang.annotation.Target;
  * {@code Versioned} parameter and check {@code present()}. If the topic has no initial value, a {@code @Nullable} state
  * parameter receives {@code null}, and a method with a non-null state parameter is not called.
  *
+ * <p><b>Maps.</b> A method listens to the entries of a map if it takes a {@code String} key before the value, or a {@link
+ * io.distsync.MapChange}. A {@code Change.Cause} and a {@code Version} may follow:
+ *
+ * <pre>{@code
+ * @SyncListener(prefix = "eu/")
+ * void show(String key, @Nullable Cart cart, Change.Cause cause) { … }
+ * }</pre>
+ *
+ * <p>It first receives each existing entry as a write. After a delete or an expiry, the value is {@code null}, an empty {@code
+ * Optional}, or a {@code Versioned} that is not present. After a reset, it receives the entries that have changed, and a delete for
+ * each entry that has vanished. A {@code List<MapChange<T>>} parameter receives a whole commit in one call.
+ *
  * <p><b>Methods and proxies.</b> A bean may declare or inherit any number of listener methods of any visibility. Calls
  * go through the bean's proxy, so aspects apply. If the proxy cannot intercept the method because it is private, final,
  * or missing from the interfaces of a JDK proxy, calls go directly to the target. Each call looks up the bean: the
  * first call creates a lazy bean, and every call creates a new prototype. A bean is not scanned if the container cannot
- * determine its class without creating it.
+ * determine its class without creating it; its creation then logs a warning.
  *
  * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
@@ -67,7 +79,15 @@ public @interface SyncListener {
      */
     String topic() default "";
 
-    /** Whether the method receives every change or only the latest state. */
+    /**
+     * The start of the keys whose changes a map's method receives. Defaults to all keys. May contain placeholders and
+     * expressions, but no wildcards.
+     *
+     * @since 0.3.0
+     */
+    String prefix() default "";
+
+    /** Whether the method receives every change or only the latest state. A map's method always receives every change. */
     Delivery delivery() default Delivery.EVERY;
 
     /**

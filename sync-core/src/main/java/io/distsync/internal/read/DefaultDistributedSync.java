@@ -101,6 +101,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         Objects.requireNonNull(callbacks, "callbacks");
         requireOpen();
         String name = callbacks.name();
+        replica.expectState(name);
         if (delivery == Delivery.EVERY) {
             return register(replica.listeners()
                     .addReader(start -> new EveryListener<>(

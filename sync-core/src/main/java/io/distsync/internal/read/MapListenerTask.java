@@ -2,7 +2,9 @@ package io.distsync.internal.read;
 
 import io.distsync.Delivery;
 import io.distsync.MapListener;
+import io.distsync.SyncTracing;
 import io.distsync.backend.Scope;
+import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
@@ -41,7 +43,12 @@ final class MapListenerTask<V> extends ListenerTask {
             Version after,
             OverflowHandler<V> overflowHandler,
             ServiceContext context) {
-        super(format.givenName(), listener.getClass().getName(), context);
+        super(
+                format.givenName(),
+                listener instanceof MethodListener<V> method
+                        ? method.name()
+                        : listener.getClass().getName(),
+                context);
         this.listener = listener;
         this.pending = new ArrayDeque<>(pending);
         this.cursor = cursor;
@@ -55,6 +62,9 @@ final class MapListenerTask<V> extends ListenerTask {
     }
 
     private static boolean overrides(MapListener<?> listener, String method, Class<?>... parameters) {
+        if (listener instanceof MethodListener) {
+            return false;
+        }
         try {
             Class<?> type = listener.getClass();
             return !type.isSynthetic() && type.getMethod(method, parameters).getDeclaringClass() != MapListener.class;
@@ -94,11 +104,17 @@ final class MapListenerTask<V> extends ListenerTask {
                 mustReportReset = false;
                 reportMissedChanges(reset.from(), reset.to(), reset.cause());
             }
-            deliver(Map.of(), () -> listener.onReset(reset.from(), reset.to()));
+            deliverSignal(() -> listener.onReset(reset.from(), reset.to()));
         } else if (item instanceof MapItem.State<V> state) {
-            deliver(Map.of(), () -> listener.onState(state.state()));
+            deliverSignal(() -> listener.onState(state.state()));
         } else if (item instanceof MapItem.Failed<V> failed) {
             failed.reasons().forEach(this::report);
+        }
+    }
+
+    private void deliverSignal(SyncTracing.Call call) {
+        if (!(listener instanceof MethodListener)) {
+            deliver(Map.of(), call);
         }
     }
 
@@ -113,6 +129,21 @@ final class MapListenerTask<V> extends ListenerTask {
     }
 
     private void deliverChanges(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
+        if (!(listener instanceof MethodListener<V> method)) {
+            deliverTogether(changes, headers);
+            return;
+        }
+        List<MapItem.Changed<V>> selected = changes.stream()
+                .filter(change -> change.key().startsWith(method.prefix()))
+                .toList();
+        if (method.takesCommits()) {
+            deliverTogether(selected, headers);
+        } else {
+            selected.forEach(change -> deliverTogether(List.of(change), headers));
+        }
+    }
+
+    private void deliverTogether(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
         if (!changes.isEmpty()) {
             deliver(headers, () -> listener.onChanges(read(changes, MapItem.Changed::read)));
         }

@@ -57,6 +57,11 @@ final class Replica<T> implements ChangeListener, LocalView {
     private volatile @Nullable ChangeSignal signal;
 
     private @Nullable Subscription subscription;
+
+    /** The name of a listener of the single state, until the topic has shown whether it holds a state or a map. */
+    private @Nullable String uncheckedListener;
+
+    private boolean isUseChecked;
     private int handles;
     private boolean isLoading = true;
     private boolean wroteWhileLoading;
@@ -285,7 +290,36 @@ final class Replica<T> implements ChangeListener, LocalView {
         }
     }
 
+    /** Warns once if the topic has only entries, which a listener of the single state does not receive. */
+    synchronized void expectState(String listener) {
+        if (!isUseChecked) {
+            uncheckedListener = listener;
+            checkUse();
+        }
+    }
+
+    private void checkUse() {
+        if (uncheckedListener == null || !state.hasSnapshot()) {
+            return;
+        }
+        boolean hasState = !contents.single().version().isAbsent();
+        if (!hasState && contents.hasEntries()) {
+            LogEvent.STATE_LISTENER_ON_MAP
+                    .on(log)
+                    .log(
+                            "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
+                                    + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
+                            format.givenName(),
+                            uncheckedListener);
+        }
+        if (hasState || contents.hasEntries()) {
+            isUseChecked = true;
+            uncheckedListener = null;
+        }
+    }
+
     private void updateStatus() {
+        checkUse();
         FeedState viewState = state.viewState();
         if (status.change(viewState)) {
             listeners.publishViewState(viewState);

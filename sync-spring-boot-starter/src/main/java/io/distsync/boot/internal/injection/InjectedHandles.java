@@ -64,6 +64,7 @@ final class InjectedHandles implements AutoCloseable {
         Topic<?> topic = topicBean == null
                 ? topics.ofType(stateType, point.getDependencyName(), location, REMEDY)
                 : topics.ofBean(topicBean, stateType, location);
+        topics.recordInjection(topic, type);
         try {
             return opened.computeIfAbsent(HandleKey.of(point, topic), it -> opener.apply(topic));
         } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.injection;
 
+import io.distsync.SyncMap;
 import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
@@ -29,6 +30,7 @@ public final class TopicCatalog {
     private final ObjectProvider<Topic<?>> topics;
     private final ListableBeanFactory beans;
     private final Map<String, Use> uses = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> injectedOnlyAsMap = new ConcurrentHashMap<>();
 
     TopicCatalog(ObjectProvider<Topic<?>> topics, ListableBeanFactory beans) {
         this.topics = topics;
@@ -96,6 +98,15 @@ public final class TopicCatalog {
                         : Topic.of((Class<?>) type).withName(name),
                 type,
                 location);
+    }
+
+    /** Returns whether the beans so far have a {@link SyncMap} of the topic, and no handle on its state. */
+    public boolean isInjectedOnlyAsMap(Topic<?> topic) {
+        return injectedOnlyAsMap.getOrDefault(topic.name(), false);
+    }
+
+    void recordInjection(Topic<?> topic, Class<?> injectedType) {
+        injectedOnlyAsMap.merge(topic.name(), injectedType == SyncMap.class, Boolean::logicalAnd);
     }
 
     private Topic<?> recordUse(Topic<?> derived, Type type, String location) {

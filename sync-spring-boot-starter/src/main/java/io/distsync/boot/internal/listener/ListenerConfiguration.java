@@ -33,8 +33,16 @@ public class ListenerConfiguration {
     }
 
     @Bean
+    static UncalledListeners syncUncalledListeners() {
+        return new UncalledListeners();
+    }
+
+    @Bean
     ListenerScanner syncListenerScanner(
-            ConfigurableListableBeanFactory beans, TopicCatalog topics, ListenerLifecycle lifecycle) {
-        return new ListenerScanner(beans, topics, lifecycle.listeners());
+            ConfigurableListableBeanFactory beans,
+            TopicCatalog topics,
+            ListenerLifecycle lifecycle,
+            UncalledListeners uncalled) {
+        return new ListenerScanner(beans, topics, lifecycle.listeners(), uncalled);
     }
 }

@@ -2,15 +2,21 @@ package io.distsync.boot.internal.listener;
 
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
+import io.distsync.MapChange;
 import io.distsync.SyncListenerCallbacks;
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.backend.Scope;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.version.Version;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +29,7 @@ final class ListenerContainer<T> {
 
     private final String id;
     private final Topic<T> topic;
+    private final String prefix;
     private final Delivery delivery;
     private final ListenerTarget target;
     private final SyncListenerErrorHandler errorHandler;
@@ -37,12 +44,14 @@ final class ListenerContainer<T> {
     ListenerContainer(
             String id,
             Topic<T> topic,
+            String prefix,
             Delivery delivery,
             ListenerTarget target,
             SyncListenerErrorHandler errorHandler,
             boolean autoStartup) {
         this.id = id;
         this.topic = topic;
+        this.prefix = prefix;
         this.delivery = delivery;
         this.target = target;
         this.errorHandler = errorHandler;
@@ -65,7 +74,7 @@ final class ListenerContainer<T> {
         if (isRunning()) {
             return;
         }
-        Run run = new Run(openHandle(service));
+        Run run = open(service);
         if (current.compareAndSet(null, run)) {
             run.begin();
         } else {
@@ -73,9 +82,9 @@ final class ListenerContainer<T> {
         }
     }
 
-    private DistributedSync<T> openHandle(SyncService service) {
+    private Run open(SyncService service) {
         try {
-            return service.sync(topic);
+            return target.signature().isForMap() ? new MapRun(service.map(topic)) : new StateRun(service.sync(topic));
         } catch (IllegalArgumentException e) {
             throw InvalidSyncTopicException.refused("listener '" + id + "'", e);
         }
@@ -96,22 +105,18 @@ final class ListenerContainer<T> {
         }
     }
 
-    /**
-     * The subscription between one start and the next stop. It inherits {@link SyncListenerCallbacks#onReset}, so a
-     * reset calls the method with the current state.
-     */
-    private final class Run implements SyncListenerCallbacks<T> {
+    /** The subscription between one start and the next stop. The public methods serve both kinds of listener. */
+    abstract class Run {
 
-        private final DistributedSync<T> handle;
-        private volatile boolean muted;
+        volatile boolean muted;
 
-        Run(DistributedSync<T> handle) {
-            this.handle = handle;
-        }
+        abstract void subscribe();
+
+        abstract void unsubscribe();
 
         void begin() {
             try {
-                handle.onChange(delivery, this);
+                subscribe();
             } catch (ServiceClosedException e) {
                 if (!muted) {
                     throw e;
@@ -121,17 +126,9 @@ final class ListenerContainer<T> {
 
         void end() {
             muted = true;
-            handle.close();
+            unsubscribe();
         }
 
-        @Override
-        public void onChange(Versioned<T> state) throws Exception {
-            if (!muted) {
-                target.call(state);
-            }
-        }
-
-        @Override
         public void onError(Throwable error) {
             if (!muted && handleError(error) == ErrorHandling.STOP_LISTENER) {
                 LogEvent.LISTENER_STOPPED
@@ -155,9 +152,74 @@ final class ListenerContainer<T> {
             }
         }
 
-        @Override
         public String name() {
             return id;
+        }
+    }
+
+    /** Inherits {@link SyncListenerCallbacks#onReset}, so a reset calls the method with the current state. */
+    private final class StateRun extends Run implements SyncListenerCallbacks<T> {
+
+        private final DistributedSync<T> handle;
+
+        StateRun(DistributedSync<T> handle) {
+            this.handle = handle;
+        }
+
+        @Override
+        void subscribe() {
+            handle.onChange(delivery, this);
+        }
+
+        @Override
+        void unsubscribe() {
+            handle.close();
+        }
+
+        @Override
+        public void onChange(Versioned<T> state) throws Exception {
+            if (!muted) {
+                target.call(state);
+            }
+        }
+    }
+
+    private final class MapRun extends Run implements MethodListener<T> {
+
+        private final SyncMap<T> map;
+
+        MapRun(SyncMap<T> map) {
+            this.map = map;
+        }
+
+        @Override
+        void subscribe() {
+            map.follow(Scope.entries(), Version.ABSENT, this);
+            if (muted) {
+                map.close(); // A concurrent stop may have missed the subscription.
+            }
+        }
+
+        @Override
+        void unsubscribe() {
+            map.close();
+        }
+
+        @Override
+        public String prefix() {
+            return prefix;
+        }
+
+        @Override
+        public boolean takesCommits() {
+            return target.signature().form() == ListenerSignature.Form.CHANGES;
+        }
+
+        @Override
+        public void onChanges(List<MapChange<T>> changes) throws Exception {
+            if (!muted) {
+                target.call(changes);
+            }
         }
     }
 }

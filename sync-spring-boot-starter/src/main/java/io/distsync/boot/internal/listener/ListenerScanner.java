@@ -1,5 +1,7 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.MapChange;
+import io.distsync.MapEntry;
 import io.distsync.Topic;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
@@ -7,8 +9,13 @@ import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.boot.internal.method.BeanMethods;
+import io.distsync.internal.message.Text;
+import io.distsync.version.Limits;
 import java.lang.reflect.Method;
+import java.util.Set;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -20,21 +27,30 @@ import org.springframework.beans.factory.config.EmbeddedValueResolver;
  */
 final class ListenerScanner implements SmartInitializingSingleton {
 
+    private static final Set<String> THREAD_BOUND_SCOPES = Set.of("request", "session", "websocket", "step", "job");
+
     private final ConfigurableListableBeanFactory beans;
     private final TopicCatalog topics;
     private final ListenerRegistry listeners;
+    private final UncalledListeners uncalled;
     private final EmbeddedValueResolver valueResolver;
 
-    ListenerScanner(ConfigurableListableBeanFactory beans, TopicCatalog topics, ListenerRegistry listeners) {
+    ListenerScanner(
+            ConfigurableListableBeanFactory beans,
+            TopicCatalog topics,
+            ListenerRegistry listeners,
+            UncalledListeners uncalled) {
         this.beans = beans;
         this.topics = topics;
         this.listeners = listeners;
+        this.uncalled = uncalled;
         this.valueResolver = new EmbeddedValueResolver(beans);
     }
 
     @Override
     public void afterSingletonsInstantiated() {
         BeanMethods.forEach(beans, SyncListener.class, this::add);
+        uncalled.scanned(name -> beans.containsSingleton(name) && !(beans.getSingleton(name) instanceof FactoryBean));
     }
 
     private void add(String beanName, Class<?> type, Method method, SyncListener annotation) {
@@ -52,16 +68,74 @@ final class ListenerScanner implements SmartInitializingSingleton {
         if (beans.containsSingleton(beanName)) {
             target.check();
         }
+        String prefix = resolve(annotation.prefix(), "prefix", location);
+        if (signature.isForMap()) {
+            checkMapListener(topic, prefix, location);
+        } else {
+            checkStateListener(topic, prefix, signature);
+        }
+        checkScope(beanName, location);
+        uncalled.registered(beanName, method);
         String id = resolve(annotation.id(), "id", location);
         listeners.add(
                 new ListenerContainer<>(
                         id.isEmpty() ? generatedId(beanName, method) : id,
                         topic,
+                        prefix,
                         annotation.delivery(),
                         target,
                         errorHandler(annotation, location),
                         autoStartup(annotation, location)),
                 location);
+    }
+
+    private static void checkMapListener(Topic<?> topic, String prefix, String location) {
+        if (prefix.length() > Limits.MAX_KEY_LENGTH) {
+            throw new InvalidSyncListenerException(
+                    location,
+                    "has a prefix of " + prefix.length() + " characters, but a key has at most " + Limits.MAX_KEY_LENGTH
+                            + ".",
+                    "Shorten the prefix.");
+        }
+        if (prefix.endsWith("*") || prefix.contains("${")) {
+            UncalledListeners.report(
+                    location,
+                    "receives only keys that literally start with '" + Text.quote(prefix) + "'",
+                    "Remove the wildcard, or define the property of the placeholder");
+        }
+        if (!topic.options().logPayloads()) {
+            throw new InvalidSyncListenerException(
+                    location,
+                    "cannot receive values, because topic '" + topic.name() + "' logs keys only.",
+                    "Remove withKeysOnlyLog() from the topic, or use SyncMap.follow.");
+        }
+    }
+
+    /** Only warns about a map, because one topic can hold both a state and entries. */
+    private void checkStateListener(Topic<?> topic, String prefix, ListenerSignature signature) {
+        String remedy = "To listen to a map, declare " + ListenerSignature.MAP_PARAMETERS;
+        if (!prefix.isEmpty()) {
+            throw new InvalidSyncListenerException(signature.toString(), "has a prefix, but no key.", remedy + ".");
+        }
+        Class<?> type = signature.stateType().toClass();
+        if (topics.isInjectedOnlyAsMap(topic) || type == MapChange.class || type == MapEntry.class) {
+            UncalledListeners.report(
+                    signature.toString(), "is never called for the entries of map '" + topic.name() + "'", remedy);
+        }
+    }
+
+    private void checkScope(String beanName, String location) {
+        String target = ScopedProxyUtils.getTargetBeanName(beanName);
+        String name = beans.containsBeanDefinition(target) ? target : beanName;
+        String scope = beans.containsBeanDefinition(name)
+                ? beans.getMergedBeanDefinition(name).getScope()
+                : null;
+        if (scope != null && THREAD_BOUND_SCOPES.contains(scope)) {
+            UncalledListeners.report(
+                    location,
+                    "is never called, because the scope '" + scope + "' is not active on a listener's thread",
+                    "Move the method to a singleton");
+        }
     }
 
     private String generatedId(String beanName, Method method) {

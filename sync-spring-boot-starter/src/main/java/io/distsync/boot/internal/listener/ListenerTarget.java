@@ -1,10 +1,12 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.MapChange;
 import io.distsync.Versioned;
 import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -34,11 +36,22 @@ final class ListenerTarget {
         resolve(beans.getBean(beanName));
     }
 
+    ListenerSignature signature() {
+        return signature;
+    }
+
     void call(Versioned<?> state) throws Exception {
         @Nullable Object[] arguments = signature.arguments(state);
-        if (arguments == null) {
-            return;
+        if (arguments != null) {
+            invoke(arguments);
         }
+    }
+
+    void call(List<? extends MapChange<?>> changes) throws Exception {
+        invoke(signature.arguments(changes));
+    }
+
+    private void invoke(@Nullable Object[] arguments) throws Exception {
         Call call = resolve(beans.getBean(beanName));
         ReflectionUtils.makeAccessible(call.method());
         try {
