@@ -16,7 +16,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.resilience.retry.MethodRetryEvent;
 import org.springframework.resilience.retry.MethodRetryPredicate;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ExceptionTypeFilter;
 
 /** Warns once for each {@link Retryable} method that is repeated after an unknown outcome without asking for that. */
@@ -51,7 +50,7 @@ final class RetryCheck implements ApplicationListener<MethodRetryEvent> {
                             "@Retryable repeats {} after an unknown outcome, so a write may be applied twice. Set"
                                     + " predicate = TransientFailures.class, or add OutcomeUnknownException to includes"
                                     + " if the method is idempotent",
-                            ClassUtils.getQualifiedMethodName(method));
+                            method.getDeclaringClass().getName() + "." + method.getName());
         }
     }
 

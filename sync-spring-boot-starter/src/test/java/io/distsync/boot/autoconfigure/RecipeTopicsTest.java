@@ -10,7 +10,6 @@ import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.Scope;
-import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.boot.autoconfigure.observation.SyncObservationAutoConfiguration;
@@ -27,6 +26,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.SyncShards;
+import io.distsync.version.Version;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -161,22 +161,26 @@ class RecipeTopicsTest {
     }
 
     @Test
-    void writeThatCoordinatesNodesWarnsOfMissingMode(CapturedOutput output) {
-        assertThat(topicsThatWarn(output, map -> map.put("key", "value")))
-                .containsExactly("election:a", "lock:a", "registry:a", "semaphore:a", "shards:a", "third-party:a");
+    void writeWarnsOfMissingMode(CapturedOutput output) {
+        assertThat(topicsThatWarn(output, map -> map.put("key", "value"))).isEqualTo(topicsWithoutBookkeeping());
     }
 
     @Test
-    void followingTheConfigurationWarnsOfMissingMode(CapturedOutput output) {
+    void subscriptionWarnsOfMissingMode(CapturedOutput output) {
         assertThat(topicsThatWarn(
                         output,
-                        map -> map.follow(
-                                        Scope.log(), map.read(Selection.none()).head(), changes -> {})
+                        map -> map.follow(Scope.entries(), Version.ABSENT, changes -> {})
                                 .close()))
-                .containsExactly("config:a", "third-party:a");
+                .isEqualTo(topicsWithoutBookkeeping());
     }
 
-    /** Starts one application for each topic, because an application warns only once. */
+    private static List<String> topicsWithoutBookkeeping() {
+        return TOPICS.stream()
+                .filter(topic -> !topic.matches("(held|projection|readmodel):a"))
+                .toList();
+    }
+
+    /** Starts one application for each topic, because an application warns only once for each kind. */
     private List<String> topicsThatWarn(CapturedOutput output, Consumer<SyncMap<String>> action) {
         for (String topic : TOPICS) {
             runner.run(context -> action.accept(map(context.getBean(SyncService.class), topic)));
