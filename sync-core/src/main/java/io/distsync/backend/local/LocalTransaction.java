@@ -12,6 +12,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.backend.Transfers;
 import io.distsync.internal.concurrent.HeldTopics.Lock;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -82,6 +83,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
         }
         TopicStore current = copyOf(commit.topic());
         commit.mutations().forEach(mutation -> requireNoRenewableLease(current, mutation, commit.checks()));
+        List<Mutation> mutations = (isEncoded(commit) ? Transfers.commit(commit) : commit).mutations();
         long now = time.epochMillis();
         return run(
                 commit.topic(),
@@ -91,11 +93,18 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
                                 commit.request(),
                                 store.head(),
                                 commit.checks(),
-                                commit.mutations(),
+                                mutations,
                                 commit.selection(),
                                 commit.options(),
                                 commit.headers()),
                         now));
+    }
+
+    /** A service that encodes its values expects to read them back from their bytes, as from a database. */
+    private static boolean isEncoded(Commit commit) {
+        return commit.mutations().stream()
+                .map(Mutation::payload)
+                .allMatch(payload -> payload == null || payload.knownSize() >= 0);
     }
 
     /** Applies the rule of a database, so that a test fails where production would. */

@@ -1,4 +1,7 @@
-/** Formats that several of the library's backends store or send. This package is not part of the public API. */
+/**
+ * Formats that several of the library's backends store or send, and a simulated connection for tests. This package is not
+ * part of the public API.
+ */
 @NullMarked
 package io.distsync.internal.backend;
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 
 import io.distsync.SyncTopic;
+import io.distsync.Topic;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.test.AutoConfigureSync;
 import java.util.List;
@@ -71,6 +72,18 @@ class InMemorySyncTransactionsTest {
 
         await().until(() -> application.heard.contains("ab"));
         assertThat(application.heard).isSubsetOf("", "a", "ab");
+    }
+
+    record Untyped(Object value) {}
+
+    @Test
+    void transactionReadsItsValuesAsADatabaseStoresThem() {
+        Topic<Untyped> topic = Topic.of("untyped", Untyped.class);
+        new TransactionTemplate(manager).executeWithoutResult(status -> {
+            transactions.current().send(topic, new Untyped(7L));
+
+            assertThat(transactions.current().get(topic).orElseThrow().value()).isEqualTo(new Untyped(7));
+        });
     }
 
     private void step(String name) {

@@ -12,6 +12,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * Configures an in-memory {@link io.distsync.SyncService} for a test class, regardless of {@code sync.mode}, and clears
  * the store before each test method.
  *
+ * <p>The store behaves like a remote one: it holds only bytes, limits their size, and replies on another thread after a short
+ * delay. Subscriptions receive a change after the reply to its write.
+ *
  * <p>In a test slice such as {@code @WebMvcTest}, this annotation adds the service, injected handles and maps, locks,
  * semaphores, counters, elections, the registry, caches, live configuration and shards. It also starts projections, and
  * enables {@code @SyncListener}, {@code @SyncLocked}, {@code @SyncJob}, {@code @LeaderOnly} and {@code @EachShard}. In a

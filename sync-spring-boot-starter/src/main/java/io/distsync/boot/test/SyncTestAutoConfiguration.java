@@ -3,10 +3,12 @@ package io.distsync.boot.test;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.SyncServiceCustomizer;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.boot.internal.TestClockCustomizer;
+import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.job.SyncJobs;
+import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -19,25 +21,31 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = SyncAutoConfiguration.class)
 public final class SyncTestAutoConfiguration {
 
+    /** About one round trip to a server on the same machine. */
+    private static final Duration DELAY = Duration.ofNanos(200_000);
+
+    @Bean
+    LocalSyncBackend syncTestBackend(ObjectProvider<SyncProperties> properties) {
+        LocalSyncBackend.Builder builder = LocalSyncBackend.builder();
+        properties.ifAvailable(it ->
+                builder.maxPayloadBytes(Math.toIntExact(it.maxPayloadSize().toBytes())));
+        return builder.build();
+    }
+
     /** Takes precedence over a backend that the application defines. */
     @Bean
     @Primary
-    LocalSyncBackend syncTestBackend() {
-        return LocalSyncBackend.create();
+    SimulatedConnection syncTestConnection(LocalSyncBackend syncTestBackend) {
+        return new SimulatedConnection(syncTestBackend, DELAY);
     }
 
     @Bean
     SyncTestStore syncTestStore(
             LocalSyncBackend syncTestBackend,
+            SimulatedConnection connection,
             ObjectProvider<SyncListenerRegistry> listeners,
             ObjectProvider<StoreResetListener> recipes) {
-        return new SyncTestStore(syncTestBackend, listeners, recipes);
-    }
-
-    /** Makes in-memory tests fail for types that Redis could not store. */
-    @Bean
-    SyncServiceCustomizer syncTestStrictTypes() {
-        return builder -> builder.strictTypes(true);
+        return new SyncTestStore(syncTestBackend, connection, listeners, recipes);
     }
 
     /** Jobs that the application defines itself keep their own clock. */

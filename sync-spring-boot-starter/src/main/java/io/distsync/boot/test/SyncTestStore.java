@@ -4,6 +4,7 @@ import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.internal.StoreResetListener;
+import io.distsync.internal.backend.SimulatedConnection;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,14 +21,17 @@ import org.springframework.test.context.event.BeforeTestMethodEvent;
 public final class SyncTestStore implements ApplicationListener<BeforeTestMethodEvent> {
 
     private final LocalSyncBackend backend;
+    private final SimulatedConnection connection;
     private final ObjectProvider<SyncListenerRegistry> listeners;
     private final Iterable<StoreResetListener> recipes;
 
     SyncTestStore(
             LocalSyncBackend backend,
+            SimulatedConnection connection,
             ObjectProvider<SyncListenerRegistry> listeners,
             Iterable<StoreResetListener> recipes) {
         this.backend = backend;
+        this.connection = connection;
         this.listeners = listeners;
         this.recipes = recipes;
     }
@@ -46,8 +50,11 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
                 }));
         recipes.forEach(StoreResetListener::beforeReset);
         backend.clear(topic -> !Trait.KEPT_ON_RESET.appliesTo(topic));
+        connection.whenDelivered().join();
         recipes.forEach(StoreResetListener::afterReset);
+        connection.whenDelivered().join();
         listeners.ifAvailable(registry -> stopped.forEach(registry::start));
+        connection.whenDelivered().join();
     }
 
     @Override

@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.distsync.internal.backend.SimulatedConnection;
 import java.util.Set;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -199,7 +200,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule coreInternalsAreNotUsed = noClasses()
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.distsync.backend.support..", "io.distsync.internal.backend..")
-            .because("the starter must use only the public API and the backend builders");
+            .dependOnClassesThat(resideInAnyPackage("io.distsync.backend.support..", "io.distsync.internal.backend..")
+                    .and(not(belongToAnyOf(SimulatedConnection.class))))
+            .because("the starter must use only the public API, the backend builders and the connection for tests");
 }

@@ -98,6 +98,22 @@ class AutoConfigureSyncTest {
         }
 
         @Test
+        void valuesAreConvertedAsInARealStore() {
+            Topic<Untyped> topic = Topic.of("untyped", Untyped.class);
+
+            service.send(topic, new Untyped(7L));
+
+            assertThat(service.fetchLatest(topic).orElseThrow().value()).isEqualTo(new Untyped(7));
+        }
+
+        @Test
+        void configuredSizeLimitApplies() {
+            assertThatThrownBy(() -> service.send(Topic.of("text", String.class), "x".repeat(70_000)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("at most 65536");
+        }
+
+        @Test
         void typesThatCannotBeStoredAreRejected() {
             Topic<Runnable> topic = Topic.of("runnable", Runnable.class);
             assertThatThrownBy(() -> service.send(topic, () -> {})).isInstanceOf(IllegalArgumentException.class);
@@ -106,16 +122,22 @@ class AutoConfigureSyncTest {
 
     /** Needs no Redis server. */
     @Nested
-    @SpringBootTest(classes = App.class, properties = "sync.mode=redis")
+    @SpringBootTest(
+            classes = App.class,
+            properties = {"sync.mode=redis", "sync.max-payload-size=64KB"})
     @AutoConfigureSync
     @DirtiesContext
     class InRedisMode extends Cases {}
 
     @Nested
-    @SpringBootTest(classes = App.class, properties = "sync.mode=kafka")
+    @SpringBootTest(
+            classes = App.class,
+            properties = {"sync.mode=kafka", "sync.max-payload-size=64KB"})
     @AutoConfigureSync
     @DirtiesContext
     class InKafkaMode extends Cases {}
+
+    record Untyped(Object value) {}
 
     @SyncTopic("orders")
     record Orders(long count) {
