@@ -1,6 +1,7 @@
 package io.distsync.election;
 
 import io.distsync.lease.Fence;
+import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -8,12 +9,13 @@ import java.util.function.Consumer;
 /**
  * One uninterrupted period of leadership. An ended term never resumes; a re-election starts a new term. Thread-safe.
  */
-public interface LeaderTerm {
+public interface LeaderTerm extends FencedHolder {
 
     /** Returns the name of the election. */
     String election();
 
     /** Returns a fencing token that is larger than that of every earlier term. External resources should check it. */
+    @Override
     FencingToken token();
 
     /**
@@ -21,6 +23,7 @@ public interface LeaderTerm {
      *
      * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
      */
+    @Override
     default Fence fence() {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
     }
@@ -29,6 +32,7 @@ public interface LeaderTerm {
      * Returns whether this process still leads, judged by its monotonic clock. The result turns permanently false
      * before the store can elect another leader. Does not block.
      */
+    @Override
     boolean isValid();
 
     /** Returns how long the term stays valid without a renewal, or zero if it has ended. Renewal is automatic. */

@@ -9,7 +9,6 @@ import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +21,7 @@ final class Fencing {
     /** Returns a fence with the tokens of both. A commit cannot both check an older token and record a newer one. */
     static Fence combine(@Nullable Fence earlier, Fence added) {
         Objects.requireNonNull(added, "fence");
-        if (earlier == null) {
-            return added;
-        }
-        Map<String, FencingToken> tokens = new HashMap<>(earlier.tokens());
-        added.tokens().forEach((name, token) -> {
-            FencingToken other = tokens.putIfAbsent(name, token);
-            if (other != null && !other.equals(token)) {
-                throw new IllegalArgumentException("fence '" + Text.quote(name) + "' must have one token, but has "
-                        + other + " and " + token + "; pass only the fence of the current holder");
-            }
-        });
-        return new Fence(tokens);
+        return earlier == null ? added : earlier.and(added);
     }
 
     static void addTo(CommitBuilder<byte[]> commit, Map<String, FencingToken> tokens) {

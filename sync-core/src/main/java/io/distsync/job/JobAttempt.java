@@ -15,6 +15,7 @@ import io.distsync.job.JobRule.Transition;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.job.SlotWriter.Ending;
 import io.distsync.job.StoredJobEntry.Run;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
 import io.distsync.time.Scheduler;
@@ -344,6 +345,12 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     @Override
     public FencingToken token() {
         return FencingToken.of(token);
+    }
+
+    @Override
+    public Fence fence() {
+        Fence own = Fence.of(slot.key(context.map().topic().name() + "#"), token());
+        return shard.map(owned -> own.and(owned.fence())).orElse(own);
     }
 
     @Override

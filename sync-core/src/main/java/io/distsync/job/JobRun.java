@@ -1,5 +1,7 @@
 package io.distsync.job;
 
+import io.distsync.lease.Fence;
+import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
 import java.time.Instant;
@@ -9,7 +11,7 @@ import java.util.Optional;
  * One attempt to run a job for a due time. Thread-safe; no method blocks or accesses the store. Applications implement this
  * interface only in tests, so it may gain methods.
  */
-public interface JobRun {
+public interface JobRun extends FencedHolder {
 
     /** Returns the name of the job. */
     String job();
@@ -30,7 +32,20 @@ public interface JobRun {
     Optional<Shard> shard();
 
     /** Returns a token that is larger than that of every earlier attempt of any job. Protected resources should check it. */
+    @Override
     FencingToken token();
+
+    /**
+     * Returns the token under a name that belongs to this job. The run of a shard has a name of its own and includes the
+     * {@linkplain Shard#fence() shard's fence}, so runs of different shards do not reject each other.
+     *
+     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
+     * @since 0.3.0
+     */
+    @Override
+    default Fence fence() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
+    }
 
     /**
      * Returns whether this attempt may still work. The result turns permanently false before another attempt can start: when the
@@ -38,6 +53,7 @@ public interface JobRun {
      * that point has not succeeded, unless its transaction had {@linkplain io.distsync.transaction.SyncTransaction#finish
      * finished} it.
      */
+    @Override
     boolean isValid();
 
     /**

@@ -1,5 +1,6 @@
 package io.distsync.lease;
 
+import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.util.Collections;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The fencing tokens of one holder, each under the name of its source. A store refuses a write with this fence once it has
- * seen a newer token under one of the names. A lock grant, a leader's term and a shard each provide their fence. Immutable.
+ * seen a newer token under one of the names. Each {@link FencedHolder} provides its fence. Immutable.
  *
  * @param tokens from 1 to 16 tokens. A name has 1 to 1,024 characters, and all its tokens must come from one source
  */
@@ -38,5 +39,23 @@ public record Fence(Map<String, FencingToken> tokens) {
      */
     public static Fence of(String name, FencingToken token) {
         return new Fence(Map.of(Objects.requireNonNull(name, "name"), Objects.requireNonNull(token, "token")));
+    }
+
+    /**
+     * Returns a fence with the tokens of both. It rejects a write if either fence would.
+     *
+     * @throws IllegalArgumentException if a name has two different tokens, or if the result has more than 16 tokens
+     * @since 0.3.0
+     */
+    public Fence and(Fence other) {
+        Map<String, FencingToken> all = new TreeMap<>(tokens);
+        other.tokens.forEach((name, token) -> {
+            FencingToken own = all.putIfAbsent(name, token);
+            if (own != null && !own.equals(token)) {
+                throw new IllegalArgumentException("fence '" + Text.quote(name) + "' must have one token, but has "
+                        + own + " and " + token + "; pass only the fence of the current holder");
+            }
+        });
+        return new Fence(all);
     }
 }

@@ -2,6 +2,7 @@ package io.distsync.lock;
 
 import io.distsync.internal.queue.HoldHandle;
 import io.distsync.lease.Fence;
+import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * loses no data and its clock does not jump. This guarantee does not cover effects outside this process. The protected
  * resource must check the {@linkplain #token() fencing token}.
  */
-public final class LockGrant implements AutoCloseable {
+public final class LockGrant implements FencedHolder, AutoCloseable {
 
     private final HoldHandle handle;
 
@@ -33,11 +34,13 @@ public final class LockGrant implements AutoCloseable {
      * Returns the fencing token, which is greater than the token of every earlier holder. Grants from {@link
      * #reenter()} share one token.
      */
+    @Override
     public FencingToken token() {
         return handle.token();
     }
 
     /** Returns the token under a name that belongs to this lock, for example to fence an append to an event store. */
+    @Override
     public Fence fence() {
         return handle.fence();
     }
@@ -47,6 +50,7 @@ public final class LockGrant implements AutoCloseable {
      * becomes {@code false} before the store can grant the lock again, and then stays {@code false}. This method does
      * not block.
      */
+    @Override
     public boolean isValid() {
         return handle.isValid();
     }

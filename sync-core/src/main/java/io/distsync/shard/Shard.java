@@ -2,6 +2,7 @@ package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
 import io.distsync.lease.Fence;
+import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;
 import java.time.Duration;
 
@@ -9,7 +10,7 @@ import java.time.Duration;
  * One uninterrupted ownership of a shard by this process. A shard that returns is a new object with a larger token.
  * Thread-safe; no method blocks or accesses the store.
  */
-public interface Shard {
+public interface Shard extends FencedHolder {
 
     /** Returns the name of the group. */
     String group();
@@ -29,6 +30,7 @@ public interface Shard {
      * Returns a token that is larger than that of every earlier owner of this shard's keys, even if the number of
      * shards has changed. External resources should check it.
      */
+    @Override
     FencingToken token();
 
     /** Returns whether new work may begin: {@link ShardListener#started} has returned, and the stop has not begun. */
@@ -38,6 +40,7 @@ public interface Shard {
      * Returns whether this process still owns the shard, judged by its monotonic clock. A shard stays valid during an
      * orderly stop. The result turns permanently false before another member can acquire the shard.
      */
+    @Override
     boolean isValid();
 
     /** Returns how long the shard stays valid without a renewal. During a stop, the stop timeout also limits it. */
@@ -56,6 +59,7 @@ public interface Shard {
      *
      * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
      */
+    @Override
     default Fence fence() {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
     }

@@ -12,6 +12,7 @@ import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
 import io.distsync.event.RecordedEvent;
 import io.distsync.job.JobRun;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import java.util.Collection;
 import java.util.List;
@@ -139,6 +140,28 @@ public interface SyncTransaction {
      * {@link io.distsync.CommitBuilder#fence} check the same fence. The topic itself stays unlocked.
      */
     void fence(Topic<?> topic, String name, FencingToken token);
+
+    /**
+     * Checks and raises each token of a holder's fence, as {@link #fence(String, FencingToken)} does. If a token is stale, the
+     * tokens before it stay raised until the transaction rolls back. The shards of a group share one token, so their transactions
+     * wait for each other.
+     *
+     * @throws io.distsync.error.StaleTokenException if a newer holder has raised the fence
+     * @since 0.3.0
+     */
+    default void fence(Fence fence) {
+        fence.tokens().forEach(this::fence);
+    }
+
+    /**
+     * Checks and raises a holder's fence in a topic, as {@link #fence(Fence)} does. Ordinary fenced writes to the topic check the
+     * same fence.
+     *
+     * @since 0.3.0
+     */
+    default void fence(Topic<?> topic, Fence fence) {
+        fence.tokens().forEach((name, token) -> fence(topic, name, token));
+    }
 
     /**
      * Finishes the run of a job together with this transaction. If the transaction commits, the run has succeeded and is never

@@ -132,8 +132,8 @@ class ElectionExamplesTest {
             Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
             await().until(candidacy::isLeader);
             LeaderTerm term = candidacy.term().orElseThrow();
-            CommitOutcome<String> written = map.commit(
-                    commit -> commit.fence("importer", term.token().version()).put("position", "4711"));
+            CommitOutcome<String> written =
+                    map.commit(commit -> commit.fence(term.fence()).put("position", "4711"));
             if (!written.isCommitted()) {
                 // a newer leader has already written
             }

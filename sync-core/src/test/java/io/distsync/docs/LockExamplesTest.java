@@ -108,8 +108,8 @@ class LockExamplesTest {
         SyncMap<String> map = service.map(Topic.of("orders", String.class));
         try (SyncLocks locks = SyncLocks.using(service);
                 LockGrant grant = locks.tryLock("order:42", Duration.ZERO).orElseThrow()) {
-            CommitOutcome<String> written = map.commit(
-                    commit -> commit.fence("order:42", grant.token().version()).put("state", "shipped"));
+            CommitOutcome<String> written =
+                    map.commit(commit -> commit.fence(grant.fence()).put("state", "shipped"));
             if (!written.isCommitted()) {
                 // a later holder has already written with a greater token
             }

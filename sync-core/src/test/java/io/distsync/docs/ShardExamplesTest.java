@@ -72,7 +72,7 @@ class ShardExamplesTest {
         eventually().until(() -> tenants.owns("tenant-42"));
 
         boolean ran = tenants.runIfOwned("tenant-42", shard -> {
-            var outcome = offsets.commit(commit -> shard.fence(commit).put("tenant-42", 7L));
+            var outcome = offsets.commit(commit -> commit.fence(shard.fence()).put("tenant-42", 7L));
             if (!outcome.isCommitted()) {
                 throw new IllegalStateException("the shard has a new owner");
             }

@@ -4,6 +4,9 @@ import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.shard.Shard;
@@ -12,6 +15,7 @@ import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
@@ -123,6 +127,24 @@ public abstract class JobConformance extends JobInventoryConformance {
         assertThat(first.jobs.history(JOB))
                 .hasSize(8)
                 .noneMatch(record -> record.due().equals(at(100)));
+    }
+
+    @Test
+    @DisplayName("J17: the fence of a run rejects earlier runs of its shard, but no run of another shard")
+    void fenceBelongsToOneShard() {
+        Node node = new Node();
+        awaitOwned(scheduleShards(node, 2, NO_WORK), 2, node);
+        moveTo(100, node);
+        moveTo(200, node);
+
+        try (SyncService resource = SyncService.local()) {
+            SyncMap<String> map = resource.map(Topic.of("protected", String.class));
+            assertThat(runs.stream()
+                            .sorted(Comparator.comparing(JobRun::token).reversed())
+                            .map(run -> map.commit(commit -> commit.fence(run.fence()))
+                                    .isCommitted()))
+                    .containsExactly(true, true, false, false);
+        }
     }
 
     private ShardGroup scheduleShards(Node node, int count, JobTask work) {

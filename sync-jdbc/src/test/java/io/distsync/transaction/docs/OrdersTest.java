@@ -7,6 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.boot.jdbc.SyncTransactions;
 import io.distsync.boot.test.AutoConfigureSync;
 import io.distsync.error.StaleTokenException;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
@@ -68,9 +69,10 @@ class OrdersTest {
 
     @Test
     void staleHolderCannotPurge() {
-        orders.purge(new FencingToken(1, 2));
+        orders.purge(Fence.of("purge", new FencingToken(1, 2)));
 
-        assertThatThrownBy(() -> orders.purge(new FencingToken(1, 1))).isInstanceOf(StaleTokenException.class);
+        assertThatThrownBy(() -> orders.purge(Fence.of("purge", new FencingToken(1, 1))))
+                .isInstanceOf(StaleTokenException.class);
     }
 
     @DynamicPropertySource

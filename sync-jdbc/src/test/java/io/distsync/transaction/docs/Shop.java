@@ -6,7 +6,7 @@ import io.distsync.boot.jdbc.SyncTransactions;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
-import io.distsync.lease.FencingToken;
+import io.distsync.lease.Fence;
 import io.distsync.transaction.SyncTransaction;
 import java.util.List;
 import org.springframework.boot.SpringBootConfiguration;
@@ -65,8 +65,8 @@ class Shop {
         }
 
         @Transactional
-        public void purge(FencingToken token) {
-            transactions.current().fence("purge", token);
+        public void purge(Fence fence) {
+            transactions.current().fence(fence);
             jdbc.update("DELETE FROM orders WHERE quantity = 0");
         }
     }

@@ -307,6 +307,24 @@ abstract class JoinedCommitsContract {
     }
 
     @Test
+    @DisplayName("T8: a fence with a former and a current name rejects older holders of either form")
+    void fenceProtectsBothForms() {
+        String former = stock.name() + "-former";
+        Fence both = Fence.of(stock.name(), NEW).and(Fence.of(former, NEW));
+        commit(tx -> {
+            tx.fence(both);
+            tx.fence(stock, both);
+        });
+
+        List<Runnable> lateWrites = List.of(
+                () -> commit(tx -> tx.fence(former, OLD)),
+                () -> commit(tx -> tx.fence(Fence.of(stock.name(), OLD))),
+                () -> commit(tx -> tx.fence(stock, Fence.of("a", NEW).and(Fence.of(former, OLD)))),
+                () -> sync.fencedUpdate(stock, former, OLD.version(), n -> 2));
+        lateWrites.forEach(write -> assertThatThrownBy(write::run).isInstanceOf(StaleTokenException.class));
+    }
+
+    @Test
     @DisplayName("V30: joined appends and commands check their fence, and raise it with the commit of the transaction")
     void fencedAppends() {
         Fence earlier = Fence.of("lock", OLD);
