@@ -91,6 +91,11 @@ final class CheckedFormat<V> implements CacheFormat<V> {
         return inspection.value();
     }
 
+    @Override
+    public V decodeAgain(byte[] bytes) {
+        return format.decode(bytes);
+    }
+
     /** Is empty for a format other than JSON. Is computed late, because a cache must open for any type. */
     private byte[] seal() {
         byte[] seal = knownSeal;

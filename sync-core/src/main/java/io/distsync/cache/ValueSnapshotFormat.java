@@ -124,7 +124,7 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         ValueSnapshot<V> snapshot = (ValueSnapshot<V>) held;
         try {
             if (snapshot instanceof ValueSnapshot.Encoded<V> encoded) {
-                return new Found<>(format.decode(encoded.bytes()));
+                return new Found<>(format.decodeAgain(encoded.bytes()));
             } else if (snapshot instanceof ValueSnapshot.Local<V> local) {
                 return new Found<>(local.copies().get());
             }

@@ -21,4 +21,9 @@ public interface CacheFormat<V> extends PayloadFormat<V> {
     default boolean accepts(Object value) {
         return true;
     }
+
+    /** Decodes bytes that this format has written or decoded before, so it need not check them again. */
+    default V decodeAgain(byte[] bytes) {
+        return decode(bytes);
+    }
 }
