@@ -1,14 +1,23 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
+import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.cluster.RedisClusterClient;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @ServerTest
@@ -38,6 +47,31 @@ class RedisPurgeTest {
             service.removeTopic(CART);
 
             assertThat(redis.call("EVAL", FIND_SECRET, "0")).isEqualTo(0L);
+        }
+    }
+
+    /** The conformance fixture of a cluster cannot advance the time. */
+    @Test
+    @FullBuildTest
+    void clusterSweepsTheSlotOfAPurgedTopic() {
+        try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE);
+                RedisClusterClient driver =
+                        RedisClusterClient.create(cluster.masters().get(0).uri())) {
+            assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+            try (RedisClusterFixture fixture = new RedisClusterFixture(cluster, driver);
+                    SyncBackend backend = fixture.open();
+                    SyncService service = SyncService.using(backend)) {
+                StoreAdmin admin = backend.admin().orElseThrow();
+                service.send(CART, "secret");
+                service.delete(CART);
+                Version head = answer(admin.describe("cart")).orElseThrow().head();
+
+                assertThat(answer(admin.purge("cart", head, 1))).isTrue();
+
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> answer(admin.describe("cart")).isEmpty());
+                assertThat(service.send(CART, "new").version()).isGreaterThan(head);
+            }
         }
     }
 }
