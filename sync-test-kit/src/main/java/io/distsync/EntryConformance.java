@@ -119,7 +119,7 @@ abstract class EntryConformance {
     }
 
     @Test
-    @DisplayName("API: the first read of a handle or a replica returns what is stored")
+    @DisplayName("F28: the first read of a handle or a replica returns what is stored")
     void firstReadReturnsWhatIsStored() throws InterruptedException {
         Topic<Counter> topic = nodes().counters();
         nodes().rival(topic, ONE);

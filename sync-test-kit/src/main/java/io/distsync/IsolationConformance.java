@@ -40,7 +40,7 @@ abstract class IsolationConformance {
     }
 
     @Test
-    @DisplayName("S40: generated types and calls leave the result, the views and the store in agreement")
+    @DisplayName("S35: generated types and calls leave the result, the views and the store in agreement")
     void generatedTypesAreIsolated() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();
@@ -95,7 +95,7 @@ abstract class IsolationConformance {
     }
 
     @Test
-    @DisplayName("S41: a function can add to a list, even if this node has written it as List.of")
+    @DisplayName("S36: a function can add to a list, even if this node has written it as List.of")
     void functionCanChangeAListThatWasWrittenAsImmutable() {
         Topic<Cart> topic = Topic.of(nodes().newName(), Cart.class);
         SyncService node = nodes().open();
@@ -111,7 +111,7 @@ abstract class IsolationConformance {
     }
 
     @Test
-    @DisplayName("S41: a change in place that the record's constructor would reject is not written")
+    @DisplayName("S36: a change in place that the record's constructor would reject is not written")
     void changeThatCannotBeReadBackIsRefused() {
         nodes().require(ServiceFixture.Capability.SERIALIZES);
         Topic<Pair> topic = Topic.of(nodes().newName(), Pair.class);
@@ -144,7 +144,7 @@ abstract class IsolationConformance {
     }
 
     @Test
-    @DisplayName("S41: each caller on a conflated topic receives the value that its version holds")
+    @DisplayName("S36: each caller on a conflated topic receives the value that its version holds")
     void conflatedResultsBelongToTheirVersions() {
         Topic<Counter> topic = nodes().counters().withConflation();
         SyncService node = nodes().open();

@@ -56,7 +56,7 @@ public interface TransactionalMap<V> {
      * @since 0.3.0
      */
     default CasResult<V> putIfAbsent(String key, V value) {
-        return putIfAbsent(key, value, LeaseOptions.none());
+        return compareAndSet(key, Version.ABSENT, value);
     }
 
     /**
@@ -64,7 +64,9 @@ public interface TransactionalMap<V> {
      *
      * @since 0.3.0
      */
-    CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease);
+    default CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement putIfAbsent");
+    }
 
     /** Removes the entry and returns whether it existed. */
     boolean remove(String key);

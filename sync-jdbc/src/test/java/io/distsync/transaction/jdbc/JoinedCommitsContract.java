@@ -115,6 +115,50 @@ abstract class JoinedCommitsContract {
         });
     }
 
+    static final class Tally {
+        public int count;
+
+        Tally increment() {
+            count++;
+            return this;
+        }
+    }
+
+    @Test
+    @DisplayName("S35: a change in place commits with its transaction, and a rollback leaves no trace of it")
+    void changeInPlaceFollowsItsTransaction() {
+        Topic<Tally> topic = Topic.of(newTopic().name(), Tally.class).withInitial(Tally::new);
+        DistributedSync<Tally> view = sync.sync(topic);
+        sync.optimisticUpdate(topic, Tally::increment);
+
+        rollBack(tx ->
+                assertThat(tx.update(topic, Tally::increment).value().count).isEqualTo(2));
+        assertThat(view.get().count).isEqualTo(1);
+        commit(tx -> {
+            tx.update(topic, Tally::increment).value().count = -1;
+            tx.get(topic).orElseThrow().value().count = -1;
+            tx.update(topic, Tally::increment);
+        });
+
+        assertThat(view.get().count).isEqualTo(3);
+        try (SyncService fresh = SyncService.using(backend())) {
+            assertThat(fresh.fetchLatest(topic).orElseThrow().value().count).isEqualTo(3);
+        }
+    }
+
+    @Test
+    @DisplayName("T1: an entry from putIfAbsent exists only if its transaction commits")
+    void putIfAbsentFollowsItsTransaction() {
+        LeaseOptions day = LeaseOptions.ttlOnCreate(Duration.ofDays(1));
+
+        rollBack(tx -> tx.map(stock).putIfAbsent("key", 1, day));
+        commit(tx -> assertThat(tx.map(stock).putIfAbsent("key", 2, day).isCommitted())
+                .isTrue());
+
+        commit(tx -> assertThat(tx.map(stock).putIfAbsent("key", 3).current().value())
+                .isEqualTo(2));
+    }
+
     @Test
     @DisplayName("T1: a rollback leaves no change, id, snapshot, fence or gap")
     void rollbackLeavesNothing() {
