@@ -18,6 +18,8 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
+import io.distsync.lock.LockGrant;
+import io.distsync.lock.SyncLocks;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,13 +78,16 @@ class MapExamplesTest {
     @Test
     void fences() {
         SyncMap<String> documents = service.map(Topic.of("documents", String.class));
-        Version token = documents.put("report", "v1").version();
+        LockGrant grant = cluster.node(SyncLocks::using)
+                .tryLock("report", Duration.ofSeconds(20))
+                .orElseThrow();
 
         CommitOutcome<String> written =
-                documents.commit(commit -> commit.fence("lock:report", token).put("report", "v2"));
+                documents.commit(commit -> commit.fence(grant.fence()).put("report", "v2"));
 
         assertThat(written.isCommitted()).isTrue();
         assertThat(cluster.stored(documents)).containsEntry("report", "v2");
+        grant.close();
     }
 
     @Test
