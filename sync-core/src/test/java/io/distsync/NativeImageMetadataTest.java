@@ -65,6 +65,8 @@ class NativeImageMetadataTest {
                         // State types, which each application must register itself.
                         "io.distsync.Topic java.lang.Class.getDeclaredConstructor",
                         "io.distsync.Topic java.lang.reflect.Constructor.newInstance",
+                        "io.distsync.event.InitialStates java.lang.Class.getDeclaredConstructor",
+                        "io.distsync.event.InitialStates java.lang.reflect.Constructor.newInstance",
                         "io.distsync.internal.codec.JsonForm tools.jackson.databind.json.JsonMapper.readerFor",
                         "io.distsync.internal.codec.JsonForm tools.jackson.databind.json.JsonMapper.writerFor",
                         "io.distsync.internal.codec.Json tools.jackson.databind.ObjectReader.readValue",
@@ -128,6 +130,9 @@ class NativeImageMetadataTest {
                         "io.distsync.cache.SerializedValue$Reader java.io.ObjectInputStream.<init>",
                         "io.distsync.cache.SerializedValue$Reader java.io.ObjectInputStream.resolveClass",
                         "io.distsync.cache.SerializedValue$Writer java.io.ObjectOutputStream.<init>",
+                        "io.distsync.cache.KeyAnalysis java.lang.reflect.Field.getType",
+                        "io.distsync.cache.KeyClasses java.lang.Class.getClassLoader",
+                        "io.distsync.cache.KeyClasses java.lang.Class.forName",
                         "io.distsync.cache.Twins java.lang.Class.forName",
                         "io.distsync.cache.Twins java.lang.Class.getConstructor",
                         "io.distsync.cache.Twins java.lang.Class.getDeclaredConstructor",

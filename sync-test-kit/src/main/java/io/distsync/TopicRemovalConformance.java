@@ -40,7 +40,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: a removal deletes a large map, its leases, its undecodable entries and all logged values")
+    @DisplayName("S37: a removal deletes a large map, its leases, its undecodable entries and all logged values")
     void entriesAndLoggedValuesAreGone() {
         SyncMap<Counter> map = node.map(topic);
         for (String prefix : List.of("a", "b", "c")) {
@@ -62,7 +62,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: the views and listeners of all nodes become empty and follow later writes")
+    @DisplayName("S37: the views and listeners of all nodes become empty and follow later writes")
     void viewsBecomeEmpty() {
         SyncService other = nodes().open();
         node.send(topic, Counter.of(1));
@@ -86,7 +86,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: a current listener receives the removal of a state as a deletion")
+    @DisplayName("S37: a current listener receives the removal of a state as a deletion")
     void listenerReceivesADeletion() {
         node.send(topic, Counter.of(1));
         Recorder<Counter> listener = new Recorder<>();
@@ -101,7 +101,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: a view that has missed the removed changes becomes empty")
+    @DisplayName("S37: a view that has missed the removed changes becomes empty")
     void disconnectedViewBecomesEmpty() {
         nodes().require(Capability.CONNECTION);
         SyncService other = nodes().open();
@@ -120,7 +120,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: after a removal, no node uses the old state, and old versions and stale tokens fail")
+    @DisplayName("S37: after a removal, no node uses the old state, and old versions and stale tokens fail")
     void writesStartFromNothing() {
         for (SyncService writer : List.of(node, nodes().open())) {
             writer.fencedUpdate(topic, "lock", new Version(1, 2, 0), state -> Counter.of(6));
@@ -139,7 +139,7 @@ abstract class TopicRemovalConformance {
     }
 
     @Test
-    @DisplayName("S50: a removal follows the queued writes of its node, and can be repeated")
+    @DisplayName("S37: a removal follows the queued writes of its node, and can be repeated")
     void removalFollowsQueuedWrites() {
         assertThat(node.removeTopic(topic)).isFalse();
         Gate gate = nodes().occupy(node, topic);
