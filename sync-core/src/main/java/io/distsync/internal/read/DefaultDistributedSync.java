@@ -9,6 +9,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
@@ -28,6 +29,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private final TopicFormat<T> format;
     private final Replica<T> replica;
     private final ViewContents<T> contents;
+    private final FirstLoad firstLoad;
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
@@ -42,9 +44,10 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         this.format = format;
         this.replica = replica;
         this.contents = replica.contents();
+        this.firstLoad = replica.firstLoad();
         this.context = context;
         this.onClose = onClose;
-        boolean isLoaded = replica.firstLoad().isLoaded();
+        boolean isLoaded = firstLoad.isLoaded();
         this.reported = new AtomicReference<>(replica.current().version());
         this.versionBeforeLoad = isLoaded ? null : reported.get();
     }
@@ -61,7 +64,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public Versioned<T> versioned() {
-        replica.firstLoad().await();
+        firstLoad.await();
         startAtLoadedState();
         return contents.single().read();
     }

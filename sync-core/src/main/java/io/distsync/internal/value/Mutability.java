@@ -3,6 +3,8 @@ package io.distsync.internal.value;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -30,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +107,23 @@ public enum Mutability {
         }
     };
 
+    /** A field whose declared type does not prove its value immutable, although it may prove that for the elements. */
+    private record OpenField(Field field, boolean hasImmutableElements) {}
+
+    private static final ClassValue<OpenField[]> OPEN_FIELDS = new ClassValue<>() {
+        @Override
+        protected OpenField[] computeValue(Class<?> type) {
+            return ApplicationFields.of(type).stream()
+                    .filter(field -> !allowsOnlyImmutable(field.getType(), new HashSet<>()))
+                    .map(field -> new OpenField(
+                            field,
+                            field.getGenericType() instanceof ParameterizedType generic
+                                    && Stream.of(generic.getActualTypeArguments())
+                                            .allMatch(element -> allowsOnlyImmutable(element, new HashSet<>()))))
+                    .toArray(OpenField[]::new);
+        }
+    };
+
     /** Returns how the object can change. */
     public static Mutability of(Object value) {
         return inspect(value, MUTABLE);
@@ -121,7 +141,9 @@ public enum Mutability {
                 case MODIFIABLE_CONTAINER, ALWAYS_MUTABLE -> MUTABLE;
                 case FINAL_FIELDS, IMMUTABLE_CONTAINER -> new Search(decisive).run(value);
             };
-        } catch (RuntimeException | StackOverflowError e) { // changed by another thread, or nested too deeply
+        } catch (RuntimeException
+                | LinkageError
+                | StackOverflowError e) { // changed by another thread, or nested too deeply
             return MUTABLE;
         }
     }
@@ -153,10 +175,13 @@ public enum Mutability {
         }
         return !type.isArray()
                 && hasOnlyFinalFields(type)
-                && ApplicationFields.of(type).stream()
-                        .map(Field::getType)
-                        .allMatch(part -> (ApplicationFields.isLeaf(part) || Modifier.isFinal(part.getModifiers()))
-                                && isAlwaysImmutable(part, visited));
+                && ApplicationFields.of(type).stream().allMatch(field -> allowsOnlyImmutable(field.getType(), visited));
+    }
+
+    private static boolean allowsOnlyImmutable(Type declared, Set<Class<?>> visited) {
+        return declared instanceof Class<?> type
+                && (ApplicationFields.isLeaf(type) || Modifier.isFinal(type.getModifiers()))
+                && isAlwaysImmutable(type, visited);
     }
 
     private static boolean hasOnlyFinalFields(Class<?> type) {
@@ -186,12 +211,12 @@ public enum Mutability {
         }
 
         Mutability run(Object value) {
-            visit(value);
+            visit(value, false);
             return found;
         }
 
         /** Returns whether the search must continue. */
-        private boolean visit(@Nullable Object part) {
+        private boolean visit(@Nullable Object part, boolean hasImmutableElements) {
             if (part == null || part instanceof String) {
                 return true;
             }
@@ -205,7 +230,7 @@ public enum Mutability {
             if (kind != Kind.IMMUTABLE_CONTAINER) {
                 found = kind == Kind.ALWAYS_MUTABLE ? MUTABLE : MUTABLE_CONTAINERS;
             }
-            return found.compareTo(decisive) < 0 && visitElements(part);
+            return found.compareTo(decisive) < 0 && (hasImmutableElements || visitElements(part));
         }
 
         private boolean isVisited(Object part) {
@@ -216,8 +241,8 @@ public enum Mutability {
         }
 
         private boolean visitFields(Object owner) {
-            for (Field field : ApplicationFields.of(owner.getClass())) {
-                if (!field.getType().isPrimitive() && !visit(ApplicationFields.get(field, owner))) {
+            for (OpenField open : OPEN_FIELDS.get(owner.getClass())) {
+                if (!visit(ApplicationFields.get(open.field(), owner), open.hasImmutableElements())) {
                     return false;
                 }
             }
@@ -227,7 +252,7 @@ public enum Mutability {
         private boolean visitElements(Object container) {
             if (container instanceof Collection<?> elements) {
                 for (Object element : elements) {
-                    if (!visit(element)) {
+                    if (!visit(element, false)) {
                         return false;
                     }
                 }
@@ -237,7 +262,7 @@ public enum Mutability {
                 return visitElements(map.keySet()) && visitElements(map.values());
             }
             if (container instanceof Optional<?> optional) {
-                return visit(optional.orElse(null));
+                return visit(optional.orElse(null), false);
             }
             return !(container instanceof Object[] array) || visitElements(Arrays.asList(array));
         }
