@@ -175,7 +175,7 @@ class CommitConflictTest extends ScriptedStoreTestBase {
         Versioned<Counter> written = node.send(topic, Counter.of(1));
         connection().holdFeeds();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
-            assertThat(handle.versioned()).isEqualTo(written);
+            withoutWaitingForTheLoad(() -> assertThat(handle.versioned()).isEqualTo(written));
             connection().releaseFeeds();
             Nodes.awaitCurrent(handle);
             assertThat(handle.versioned()).isEqualTo(written);
@@ -196,15 +196,28 @@ class CommitConflictTest extends ScriptedStoreTestBase {
             node.send(topic, Counter.of(3));
             map.remove("old");
             for (int i = 0; i < 10; i++) {
-                assertThat(replica.get("new")).as("after %s deliveries", i).isPresent();
-                assertThat(replica.get("old")).as("after %s deliveries", i).isEmpty();
-                assertThat(replica.entries()).containsOnlyKeys("", "new");
-                assertThat(handle.get()).isEqualTo(Counter.of(3));
+                String after = "after " + i + " deliveries";
+                withoutWaitingForTheLoad(() -> {
+                    assertThat(replica.get("new")).as(after).isPresent();
+                    assertThat(replica.get("old")).as(after).isEmpty();
+                    assertThat(replica.entries()).containsOnlyKeys("", "new");
+                    assertThat(handle.get()).isEqualTo(Counter.of(3));
+                });
                 connection().releaseOne();
             }
             connection().releaseFeeds();
             eventually(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("", "new");
+        }
+    }
+
+    /** A first read does not wait on an interrupted thread. */
+    private static void withoutWaitingForTheLoad(Runnable reads) {
+        Thread.currentThread().interrupt();
+        try {
+            reads.run();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
         }
     }
 }

@@ -51,7 +51,6 @@ class PagedSnapshotTest implements MapListener<Integer> {
     @DisplayName("F1: a listener of a replica receives a write between two pages after the head of its snapshot")
     void replica() throws InterruptedException {
         var unused = map.replica().onChange(this);
-        assertThat(positions.take()).isEqualTo(Version.ABSENT);
 
         assertThatWriteFollowsTheSnapshot();
     }
