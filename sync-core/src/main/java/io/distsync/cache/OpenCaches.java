@@ -158,7 +158,9 @@ final class OpenCaches implements CacheStore.Listener {
         if (mode == CacheMode.NORMAL) {
             LogEvent.CACHE_RECOVERED.on(log).log("The caches are in mode NORMAL again");
         } else {
-            LogEvent.CACHE_DEGRADED.on(log).log("The caches are in mode {}", mode);
+            LogEvent.CACHE_DEGRADED
+                    .on(log)
+                    .log("The caches are in mode {}, so reads may be slower, or outdated within max-stale", mode);
         }
     }
 

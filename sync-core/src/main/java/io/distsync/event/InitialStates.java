@@ -57,8 +57,8 @@ final class InitialStates<S> {
             throw new IllegalStateException(
                     "the decider has changed its initial state, which all streams share because a "
                             + initial.getClass().getName()
-                            + " cannot be copied; return a new state from evolve, or create the initial "
-                            + "state with a no-argument constructor");
+                            + " cannot be copied; return a new state from evolve, or start from a no-argument constructor "
+                            + "that sets the same values each time");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.distsync.internal.codec;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.value.Content;
+import java.util.Optional;
 
 /** Encodes a mutable value and checks the bytes, because all later copies of the value are decoded from them. */
 public final class RoundTrips {
@@ -44,13 +45,12 @@ public final class RoundTrips {
             if (copy == value || Content.of(copy).matches(value)) {
                 return bytes;
             }
-            difference = new ValueComparison().compare(value, copy);
+            Optional<String> behaviour = Content.of(value).behaviourMissingFrom(copy);
+            difference = behaviour.isPresent() ? behaviour.get() : new ValueComparison().compare(value, copy);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw new IllegalArgumentException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
         }
         throw new IllegalArgumentException(
-                difference != null
-                        ? difference.toString()
-                        : "it has a sorted collection that is not declared as one, two references to one mutable object, or a part such as a lock");
+                difference != null ? difference.toString() : "it has a part that cannot be compared, such as a lock");
     }
 }

@@ -297,7 +297,13 @@ class ValueComparison {
         if (written != null && read != null && written.getClass() == read.getClass()) {
             return new Difference("", "(" + written.getClass().getTypeName() + ") is read back as another value");
         }
-        return new Difference("", "(" + typeOf(written) + ") is read back as " + typeOf(read));
+        boolean losesSubclass = read != null
+                && !ApplicationFields.isJdk(read.getClass())
+                && read.getClass().isInstance(written);
+        return new Difference(
+                "",
+                "(" + typeOf(written) + ") is read back as " + typeOf(read)
+                        + (losesSubclass ? "; name the subclasses with @JsonTypeInfo and @JsonSubTypes" : ""));
     }
 
     private static String typeOf(@Nullable Object value) {

@@ -4,6 +4,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.value.Content;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +43,8 @@ public final class SharedFormats {
 
         private final PayloadFormat<T> format;
         private final AtomicBoolean hasReportedSharing = new AtomicBoolean();
+        private final AtomicBoolean hasReportedConversion = new AtomicBoolean();
+        private volatile boolean hasReportedUnstorable;
         private volatile boolean isChecked;
 
         private Shared(PayloadFormat<T> format) {
@@ -55,15 +58,19 @@ public final class SharedFormats {
          * @throws IllegalArgumentException if the value cannot be encoded and the service is strict
          */
         void check(String topic, T value) {
-            if (isChecked) {
-                return;
+            if (!isChecked) {
+                testEncode(topic, value);
             }
+        }
+
+        private void testEncode(String topic, T value) {
             try {
                 format.encode(value);
             } catch (RuntimeException e) {
                 if (strict) {
                     throw e;
                 }
+                hasReportedUnstorable = true;
                 LogEvent.TYPE_NOT_STORABLE
                         .on(log)
                         .log("Topic '{}' works in local mode only: {}", topic, e.getMessage());
@@ -72,15 +79,35 @@ public final class SharedFormats {
         }
 
         /** Logs the first mutable value of the type that local mode cannot copy. */
-        void reportSharing(String topic, @Nullable String reason) {
+        void reportSharing(String topic, T value, @Nullable String reason) {
+            if (!hasReportedUnstorable) {
+                testEncode(topic, value);
+            }
             if (!hasReportedSharing.getAndSet(true)) {
                 LogEvent.TYPE_MUTABLE
                         .on(log)
                         .log(
-                                "Topic '{}' has a mutable value that cannot be copied without loss, so all callers share one object. "
+                                "Topic '{}' has a mutable {} that cannot be copied without loss, so all callers share one object. "
                                         + "A change to it is visible immediately, even if its update fails. Make the value immutable or storable: {}",
                                 topic,
+                                value.getClass().getName(),
                                 reason);
+            }
+        }
+
+        /** Logs the first value of the type that keeps its elements in the store, but then behaves differently. */
+        void checkBehaviour(String topic, T value, byte[] bytes) {
+            Content content = hasReportedConversion.get() ? null : Content.of(value);
+            if (content != null && content.hasBehaviour()) {
+                content.behaviourMissingFrom(format.decode(bytes))
+                        .filter(loss -> !hasReportedConversion.getAndSet(true))
+                        .ifPresent(loss -> LogEvent.TYPE_CONVERTED
+                                .on(log)
+                                .log(
+                                        "A {} of topic '{}' behaves differently once it is stored: {}",
+                                        value.getClass().getName(),
+                                        topic,
+                                        loss));
             }
         }
 

@@ -3,6 +3,7 @@ package io.distsync.internal.context;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
 import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
@@ -74,7 +75,7 @@ public record TopicFormat<T>(
             values.check(givenName, value);
             return isImmutable ? Payload.of(value, this) : localPayload(value);
         }
-        byte[] bytes = isImmutable ? values.encode(value) : RoundTrips.encodeReadably(values.wrapped(), value);
+        byte[] bytes = isImmutable ? values.encode(value) : encodeMutable(value);
         if (replaced != null && values.dependsOnStored()) {
             bytes = values.encodeUpdate(value, replaced.bytes());
         }
@@ -85,12 +86,20 @@ public record TopicFormat<T>(
         return isImmutable ? Payload.of(value, bytes) : Payload.ofBytes(bytes);
     }
 
+    private byte[] encodeMutable(T value) {
+        byte[] bytes = RoundTrips.encodeReadably(values.wrapped(), value);
+        if (TopicOwner.of(topic.name()).isEmpty()) {
+            values.checkBehaviour(givenName, value, bytes);
+        }
+        return bytes;
+    }
+
     @SuppressWarnings("unchecked") // a payload never passes an EncodedValue to its format
     private Payload localPayload(T value) {
         try {
             return Payload.of((T) new EncodedValue(RoundTrips.encodeWithoutLoss(values.wrapped(), value)), this);
         } catch (IllegalArgumentException e) {
-            values.reportSharing(givenName, e.getMessage());
+            values.reportSharing(givenName, value, e.getMessage());
             return Payload.of(value, this);
         }
     }
@@ -98,7 +107,8 @@ public record TopicFormat<T>(
     /** Returns the value as another node would decode it, or the value itself if it cannot be stored as bytes. */
     public T decodedCopy(T value) {
         try {
-            return decode(limits.serializes() ? encode(value) : RoundTrips.encodeWithoutLoss(values.wrapped(), value));
+            return decode(
+                    limits.serializes() ? encodeMutable(value) : RoundTrips.encodeWithoutLoss(values.wrapped(), value));
         } catch (RuntimeException e) {
             return value; // A write of such a value reports the reason.
         }

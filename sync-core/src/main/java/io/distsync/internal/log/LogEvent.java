@@ -33,6 +33,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "a read could not wait for the first load of its view; the line gives the reason"),
     VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
     TYPE_MUTABLE("sync.type.mutable", Level.WARN, "local mode cannot copy a mutable value, so all callers share it"),
+    TYPE_CONVERTED(
+            "sync.type.converted",
+            Level.WARN,
+            "the store keeps the elements of a value, but not a comparator, a subclass or a shared reference"),
     TYPE_NOT_STORABLE(
             "sync.type.not_storable",
             Level.WARN,

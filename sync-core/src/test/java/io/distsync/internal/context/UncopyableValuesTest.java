@@ -8,10 +8,14 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.docs.ExampleCluster;
 import io.distsync.version.Version;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -21,10 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests the values that only local mode can hold. */
+/** Tests the values that only local mode can hold without a loss. */
 class UncopyableValuesTest {
 
     private static final Topic<State> TOPIC = Topic.of("state", State.class);
@@ -40,6 +45,11 @@ class UncopyableValuesTest {
         public @Nullable State next;
         public Set<String> names = new HashSet<>();
         public Set<String> moreNames = new HashSet<>();
+        public SortedSet<String> sorted = new TreeSet<>();
+    }
+
+    static final class Special extends State {
+        public int extra = 1;
     }
 
     sealed interface Step {}
@@ -90,6 +100,50 @@ class UncopyableValuesTest {
         assertThat(original.counter).isEqualTo(3);
         assertThat(stored.version().revision()).isEqualTo(4);
         assertThat(reports()).singleElement().asString().contains("'state'");
+    }
+
+    static Stream<Arguments> conversions() {
+        return Stream.of(
+                conversion(state -> state.names = new TreeSet<>(), "'names' is sorted"),
+                conversion(
+                        state -> state.sorted = new TreeSet<>(Comparator.reverseOrder()), "'sorted' has a comparator"),
+                conversion(state -> state.moreNames = state.names, "'moreNames' refers to"),
+                conversion(state -> state.untyped = new LinkedHashMap<String, String>() {}, "'untyped' is a subclass"));
+    }
+
+    private static Arguments conversion(Consumer<State> loss, String text) {
+        return Arguments.of(loss, text);
+    }
+
+    @ParameterizedTest
+    @MethodSource("conversions")
+    void storeThatSerializesReportsALostBehaviourOnce(Consumer<State> loss, String text) {
+        try (ExampleCluster cluster = new ExampleCluster()) {
+            SyncService node = cluster.node();
+            State state = new State();
+            node.send(TOPIC, state);
+            assertThat(logged.list).isEmpty();
+
+            loss.accept(state);
+            node.send(TOPIC, state);
+            node.send(TOPIC, state);
+
+            assertThat(logged.list).singleElement().asString().contains("behaves differently", text);
+        }
+    }
+
+    @Test
+    void laterValueThatNoOtherModeCouldStoreIsReported() {
+        State state = new State();
+        state.scratch = 1;
+        service.send(TOPIC, state);
+
+        service.optimisticUpdate(TOPIC, same -> {
+            same.next = new Special();
+            return same;
+        });
+
+        assertThat(logged.list).last().asString().contains("works in local mode only", "@JsonTypeInfo");
     }
 
     @Test
