@@ -246,8 +246,10 @@ final class EventNode implements EventCommands {
     @Override
     public Loaded load(String store, String stream) {
         Store opened = open(store);
-        opened.replayed.set(0);
         Aggregate<Sum> aggregate = opened.aggregates.load(stream);
+        // Only a second load is counted, because the first one may also replay all events to check the snapshot.
+        opened.replayed.set(0);
+        opened.aggregates.load(stream);
         return new Loaded(aggregate.state().value(), aggregate.version(), opened.replayed.get());
     }
 
