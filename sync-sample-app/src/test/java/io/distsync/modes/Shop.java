@@ -186,6 +186,8 @@ final class Shop implements AutoCloseable {
                 .last()
                 .returns(noted("position"), RecordedEvent::position);
         assertThat(tills.load("till").state()).isEqualTo(SALES + 100);
+        replayed.set(0); // The first load also replays all events to check the snapshot.
+        tills.load("till");
         assertThat(replayed).as("events after the snapshot").hasValueLessThan(SNAPSHOT_INTERVAL);
         tills.handle("till", 1_000L);
         try (Projection projection = project()) {

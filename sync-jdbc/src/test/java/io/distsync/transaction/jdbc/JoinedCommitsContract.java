@@ -15,6 +15,8 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
@@ -110,6 +112,8 @@ abstract class JoinedCommitsContract {
         return SyncService.using(new DelegatingBackend(backend()) {
             @Override
             public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+                listener.onSnapshot(new Page(Version.ABSENT, List.of(), false));
+                listener.onState(FeedState.STALE);
                 return () -> {};
             }
         });
