@@ -5,11 +5,16 @@ import static io.distsync.Nodes.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.distsync.backend.PayloadFormat;
+import io.distsync.codec.Codec;
+import io.distsync.internal.service.RawFormat;
 import io.distsync.version.Version;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -160,6 +165,30 @@ abstract class IsolationConformance {
         assertThat(join(unchanged)).isEqualTo(new Versioned<>(Counter.of(1), first, true));
         assertThat(join(last).value()).isEqualTo(Counter.of(3));
         assertThat(join(replaced).current()).isEqualTo(join(last));
+    }
+
+    @Test
+    @DisplayName("S35: an array is copied even if the codec passes it through")
+    void arrayOfAPassThroughCodecIsCopied() {
+        Codec raw = new Codec() {
+            @Override
+            @SuppressWarnings("unchecked") // the test has only one type
+            public <T> PayloadFormat<T> format(Type type) {
+                return (PayloadFormat<T>) new RawFormat();
+            }
+        };
+        Topic<byte[]> topic = Topic.of(nodes().newName(), byte[].class);
+        SyncService node = nodes().open(builder -> builder.codec(raw));
+        node.send(topic, new byte[] {1}).value()[0] = 9;
+
+        node.optimisticUpdate(topic, bytes -> {
+            bytes[0]++;
+            return bytes;
+        });
+
+        assertThat(nodes().log(topic))
+                .extracting(change -> Objects.requireNonNull(change.payload()).bytes())
+                .containsExactly(new byte[] {1}, new byte[] {2});
     }
 
     private <T> T stored(Topic<T> topic) {

@@ -50,7 +50,7 @@ public record TopicFormat<T>(
     @Override
     public T decode(byte[] bytes) {
         try {
-            return values.decode(bytes, initial);
+            return values.decode(detached(bytes), initial);
         } catch (UndecodableStateException e) {
             throw new UndecodableStateException("topic '" + givenName + "': " + e.getMessage(), e);
         }
@@ -86,8 +86,13 @@ public record TopicFormat<T>(
         return isImmutable ? Payload.of(value, bytes) : Payload.ofBytes(bytes);
     }
 
+    /** An application's codec may pass a byte array through, so that the value and its encoded form are one object. */
+    private byte[] detached(byte[] bytes) {
+        return byte[].class.equals(topic.type()) ? bytes.clone() : bytes;
+    }
+
     private byte[] encodeMutable(T value) {
-        byte[] bytes = RoundTrips.encodeReadably(values.wrapped(), value);
+        byte[] bytes = detached(RoundTrips.encodeReadably(values.wrapped(), value));
         if (TopicOwner.of(topic.name()).isEmpty()) {
             values.checkBehaviour(givenName, value, bytes);
         }
@@ -97,7 +102,8 @@ public record TopicFormat<T>(
     @SuppressWarnings("unchecked") // a payload never passes an EncodedValue to its format
     private Payload localPayload(T value) {
         try {
-            return Payload.of((T) new EncodedValue(RoundTrips.encodeWithoutLoss(values.wrapped(), value)), this);
+            return Payload.of(
+                    (T) new EncodedValue(detached(RoundTrips.encodeWithoutLoss(values.wrapped(), value))), this);
         } catch (IllegalArgumentException e) {
             values.reportSharing(givenName, value, e.getMessage());
             return Payload.of(value, this);
