@@ -65,7 +65,15 @@ public final class RedisCacheFixture implements CacheFixture {
     @Override
     public void cutFeed(SyncBackend node) {
         onAll("ACL", "SETUSER", user(node), servers.size() > 1 ? "-ssubscribe" : "-subscribe");
-        onAll("CLIENT", "KILL", "USER", user(node), "TYPE", "pubsub");
+        // In Kafka mode, the session has a subscription too. The feed of the caches connects after the session.
+        for (RedisServer server : servers) {
+            String.valueOf(server.call("CLIENT", "LIST", "TYPE", "pubsub"))
+                    .lines()
+                    .filter(client -> client.contains(" user=" + user(node) + " "))
+                    .mapToLong(client -> Long.parseLong(client.substring("id=".length(), client.indexOf(' '))))
+                    .max()
+                    .ifPresent(newest -> server.call("CLIENT", "KILL", "ID", Long.toString(newest)));
+        }
     }
 
     @Override
