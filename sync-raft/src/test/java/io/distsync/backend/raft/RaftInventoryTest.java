@@ -20,6 +20,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
@@ -211,14 +212,17 @@ class RaftInventoryTest {
         }
     }
 
-    /** Under load, another member can win the election. The move then reports an unknown outcome, and is repeated. */
+    /** Under load, another member can win the election. A move with an unknown outcome or without a leader is repeated. */
     private static void moveLeaderTo(String successor) {
-        eventually().ignoreException(OutcomeUnknownException.class).untilAsserted(() -> {
-            if (!CLUSTER.leader().equals(successor)) {
-                kind("a").perform(offered("a", successor, "lead"));
-            }
-            assertThat(CLUSTER.leader()).isEqualTo(successor);
-        });
+        eventually()
+                .ignoreExceptionsMatching(
+                        e -> e instanceof OutcomeUnknownException || e instanceof BackendUnavailableException)
+                .untilAsserted(() -> {
+                    if (!CLUSTER.leader().equals(successor)) {
+                        kind("a").perform(offered("a", successor, "lead"));
+                    }
+                    assertThat(CLUSTER.leader()).isEqualTo(successor);
+                });
     }
 
     private static List<Object> states(ResourceKind kind) {
