@@ -27,7 +27,7 @@ public final class Disagreements {
     /** The key is the backend, because a backend and a restore report before a service exists. */
     private static final Map<SyncBackend, Disagreements> BY_BACKEND = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** What the node has declared. */
+    /** The subject of a declaration. */
     public enum Kind {
         SEMAPHORE,
         SNAPSHOT,

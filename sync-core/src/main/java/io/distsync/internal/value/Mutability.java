@@ -87,7 +87,7 @@ public enum Mutability {
 
     private static final Pattern SETTER = Pattern.compile("set\\p{Lu}.*");
 
-    /** What the class alone says about its instances. */
+    /** The mutability that follows from the class alone. */
     private enum Kind {
         ALWAYS_IMMUTABLE,
         FINAL_FIELDS,

@@ -33,7 +33,7 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
     private final Map<String, PropertiesType> types = new ConcurrentHashMap<>();
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    /** What the latest binding of each bean has read. */
+    /** The inputs of the latest binding of each bean. */
     private volatile Map<String, List<String>> boundInputs = new ConcurrentHashMap<>();
 
     private volatile @Nullable ConfigurationPropertiesRebinder replaced;
