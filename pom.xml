@@ -39,8 +39,7 @@
     <module>sync-raft</module>
     <module>sync-spring-boot-starter</module>
     <module>sync-jdbc</module>
-    <module>sync-sample-app</module>
-    <module>sync-benchmarks</module>
+    <!-- The profile `applications` adds the other modules. -->
   </modules>
 
   <properties>
@@ -338,8 +337,6 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile${lint.jdk}</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
               <!-- Concatenation through method handles is slow in a JVM that has just started. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -362,34 +359,6 @@
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>-Xdoclint:${doclint}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <!-- Error Prone takes most of the time of a compilation, so it comes after the tests of `mvn test`. Recent sources
-                 count as changed (staleMillis), although the first compilation has made their classes. -->
-            <execution>
-              <id>check-main</id>
-              <goals>
-                <goal>compile</goal>
-              </goals>
-              <phase>prepare-package</phase>
-              <configuration>
-                <staleMillis>-2000000000</staleMillis>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${error-prone.args} -Xep:RequireExplicitNullMarking:ERROR</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>check-tests</id>
-              <goals>
-                <goal>testCompile</goal>
-              </goals>
-              <phase>prepare-package</phase>
-              <configuration>
-                <staleMillis>-2000000000</staleMillis>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${error-prone.args}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -459,7 +428,7 @@
               <goals>
                 <goal>check</goal>
               </goals>
-              <phase>prepare-package</phase>
+              <phase>validate</phase>
             </execution>
           </executions>
         </plugin>
@@ -531,10 +500,6 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.jacoco</groupId>
         <artifactId>jacoco-maven-plugin</artifactId>
       </plugin>
@@ -546,11 +511,125 @@
 
   <profiles>
     <profile>
+      <id>applications</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>sync-sample-app</module>
+        <module>sync-benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- `mvn install -Dquick` installs the published modules and their sources. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.install.skip>${maven.deploy.skip}</maven.install.skip>
+        <convergence.skip>true</convergence.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <!-- These executions would download the dependencies of the tests even if they were skipped. -->
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>lincheck</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tests-with-servers</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tests-jar</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Checks the format, and runs Error Prone and NullAway. They make a compilation three times as slow. -->
+      <id>lint</id>
+      <build>
+        <!-- The compiler checks only the sources that it compiles. -->
+        <defaultGoal>clean test-compile</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${error-prone.args} -Xep:RequireExplicitNullMarking:ERROR</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${error-prone.args}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- For the first command of the README: runs the sample without tests and checks. -->
       <id>sample</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>

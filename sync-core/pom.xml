@@ -199,6 +199,7 @@
             </configuration>
           </execution>
           <execution>
+            <id>tests-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>

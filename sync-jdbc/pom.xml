@@ -207,12 +207,6 @@
               <proc>none</proc>
             </configuration>
           </execution>
-          <execution>
-            <id>check-tests</id>
-            <configuration>
-              <proc>none</proc>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
