@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +25,17 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Runs docs/start/getting-started.md on two nodes, with the settings, commands and responses from that page. */
+/** Runs docs/start/getting-started.md with the settings, commands and responses from that page. */
 @ExtendWith(OutputCaptureExtension.class)
-@FullBuildTest
+@ServerTest
 class GettingStartedTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -46,13 +51,14 @@ class GettingStartedTest {
     void tutorialProducesTheDocumentedResponses(CapturedOutput output) throws IOException {
         Files.writeString(folder.resolve("application.yaml"), blocks("yaml").get(0));
         List<String> sessions = blocks("console");
-        assertThat(sessions).hasSize(3);
+        assertThat(sessions).hasSize(4);
         try (RedisServer redis = RedisServer.start(Durability.EVERY_SECOND);
-                ConfigurableApplicationContext one = start(redis);
-                ConfigurableApplicationContext other = start(redis)) {
+                ConfigurableApplicationContext one = start(redis.port());
+                ConfigurableApplicationContext other = start(redis.port())) {
             Map<String, String> ports = Map.of("8080", port(one), "8081", port(other));
 
             runCommands(sessions.get(0), ports);
+            ports.values().forEach(GettingStartedTest::awaitHealthy);
             await().atMost(TIMEOUT).until(() -> output.getOut().split("Visits: 2", -1).length == 3);
 
             redis.kill();
@@ -60,7 +66,41 @@ class GettingStartedTest {
 
             redis.start();
             runCommands(sessions.get(2), ports);
+            ports.values().forEach(GettingStartedTest::awaitHealthy);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mode: local", ""})
+    void applicationIsHealthyWithoutRedis(String mode) throws IOException {
+        Files.writeString(
+                folder.resolve("application.yaml"), blocks("yaml").get(0).replace("mode: redis", mode));
+
+        try (ConfigurableApplicationContext node = start(Ports.free())) {
+            runCommands(blocks("console").get(3), Map.of("8080", port(node)));
+            awaitHealthy(port(node));
+        }
+    }
+
+    @Test
+    void coordinatesHaveTheVersionOfTheBuild() {
+        String version = Repository.read("pom.xml").split("</?version>", 3)[1];
+
+        assertThat(blocks("xml").get(0)).contains("<version>" + version + "</version>");
+        assertThat(blocks("kotlin").get(0)).contains("\"io.distsync:sync-spring-boot-starter:" + version + "\"");
+    }
+
+    /** Checks the whole application, which includes the indicators of Spring Boot. */
+    private static void awaitHealthy(String port) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + port + "/actuator/health"))
+                .build();
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            HttpResponse<String> health = HTTP.send(request, BodyHandlers.ofString());
+            assertThat(JsonMapper.shared().readTree(health.body()).at("/status").asString())
+                    .as(health.body())
+                    .isEqualTo("UP");
+            assertThat(health.statusCode()).isEqualTo(200);
+        });
     }
 
     /** Runs each command and compares its response. Reads are polled, because changes propagate asynchronously. */
@@ -109,12 +149,12 @@ class GettingStartedTest {
         return context.getEnvironment().getRequiredProperty("local.server.port");
     }
 
-    private ConfigurableApplicationContext start(RedisServer redis) {
+    private ConfigurableApplicationContext start(int redisPort) {
         return new SpringApplication(DemoApplication.class)
                 .run(
                         "--spring.config.location=" + folder.toUri(),
                         "--server.port=0",
-                        "--spring.data.redis.port=" + redis.port(),
+                        "--spring.data.redis.port=" + redisPort,
                         "--spring.main.banner-mode=off",
                         "--logging.level.io.distsync.boot.first=info", // overrides the log level for tests
                         "--sync.health.down-after=1h"); // keeps health DEGRADED on a slow machine
