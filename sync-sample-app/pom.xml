@@ -120,6 +120,22 @@
       <artifactId>spring-boot-starter-webmvc-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the example in docs/start/docker.md. Its test needs no Docker. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers-kafka</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers-postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the test of the console. SecurityOnRequest keeps it from securing the sample. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -171,6 +187,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- With -Psample and spring-boot:run, starts the servers of compose.yaml. Only this profile needs Docker. -->
+      <id>compose</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-docker-compose</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- With -Psample and spring-boot:test-run, runs the sample on an embedded PostgreSQL. The launcher is a test class,
            which keeps the database out of the jar. -->
