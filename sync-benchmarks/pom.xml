@@ -21,11 +21,6 @@
     <shade.phase>none</shade.phase>
 
     <redisson.version>4.0.0</redisson.version>
-    <hazelcast.version>5.5.0</hazelcast.version>
-    <axon.version>4.13.0</axon.version>
-    <curator.version>5.9.0</curator.version>
-    <db-scheduler.version>16.7.1</db-scheduler.version>
-    <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
   </properties>
 
   <dependencies>
@@ -86,56 +81,10 @@
       <artifactId>redisson</artifactId>
       <version>${redisson.version}</version>
     </dependency>
-    <dependency>
-      <groupId>com.hazelcast</groupId>
-      <artifactId>hazelcast</artifactId>
-      <version>${hazelcast.version}</version>
-    </dependency>
-    <!-- Includes the ZooKeeper server. -->
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <version>${curator.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- The ZooKeeper server needs this library but does not bring it in transitively. -->
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <version>${zookeeper.metrics.version}</version>
-      <scope>runtime</scope>
-    </dependency>
     <!-- The soak test uses a Logback appender to fail on logged errors. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <!-- An event store, its embedded database and its serializer. -->
-    <dependency>
-      <groupId>org.axonframework</groupId>
-      <artifactId>axon-eventsourcing</artifactId>
-      <version>${axon.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-data-redis</artifactId>
     </dependency>
     <!-- The peers of PostgreSQL mode. -->
     <dependency>
@@ -154,11 +103,6 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-jdbc-template</artifactId>
       <version>${shedlock.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.github.kagkarlsson</groupId>
-      <artifactId>db-scheduler</artifactId>
-      <version>${db-scheduler.version}</version>
     </dependency>
 
     <dependency>
@@ -224,16 +168,10 @@
                 <transformer implementation="org.springframework.boot.maven.PropertiesMergingResourceTransformer">
                   <resource>META-INF/spring.factories</resource>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports</resource>
-                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.distsync.benchmarks.Benchmarks</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
-                    <!-- Hazelcast needs this access for its best performance. -->
-                    <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
-                    <Add-Opens>java.base/java.lang java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal</Add-Opens>
                   </manifestEntries>
                 </transformer>
               </transformers>

@@ -6,8 +6,6 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{30} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Hazelcast warns whenever a member leaves, which happens at the end of every run. -->
-  <logger name="com.hazelcast" level="ERROR"/>
   <!-- Ratis warns about each call to a member that a benchmark has killed. -->
   <logger name="org.apache.ratis" level="ERROR"/>
   <logger name="io.distsync.soak" level="INFO"/>

@@ -1,7 +1,6 @@
 package io.distsync.benchmarks;
 
 import io.distsync.benchmarks.cache.CacheComparisons;
-import io.distsync.benchmarks.config.ConfigComparisons;
 import io.distsync.benchmarks.event.EventComparisons;
 import io.distsync.benchmarks.lock.LockComparisons;
 import io.distsync.benchmarks.page.FiguresPage;
@@ -9,7 +8,6 @@ import io.distsync.benchmarks.postgres.PostgresComparisons;
 import io.distsync.benchmarks.raft.RaftComparisons;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
-import io.distsync.benchmarks.shard.ShardComparisons;
 import io.distsync.benchmarks.state.StateComparisons;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,8 +34,6 @@ public final class Benchmarks {
                         LockComparisons.all(),
                         CacheComparisons.all(),
                         EventComparisons.all(),
-                        ConfigComparisons.all(),
-                        ShardComparisons.all(),
                         RaftComparisons.all(),
                         PostgresComparisons.all())
                 .flatMap(List::stream)

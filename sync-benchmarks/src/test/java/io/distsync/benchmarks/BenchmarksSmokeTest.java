@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
-import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Rounds;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -37,12 +36,9 @@ class BenchmarksSmokeTest {
     void everyContenderPassesItsChecks(Comparison comparison) {
         Figures figures = new Rounds(0, 2, Duration.ofMillis(20)).run(comparison);
 
-        Metric metric = comparison.metric();
         assertThat(figures.values())
                 .hasSameSizeAs(comparison.contenders())
-                .allSatisfy(values -> assertThat(values)
-                        .hasSizeBetween(2, metric.hasSpeedUp() ? 2 : Integer.MAX_VALUE)
-                        .allMatch(value -> value > 0 || metric == Metric.TRAFFIC));
+                .allSatisfy(values -> assertThat(values).hasSize(2).allMatch(value -> value > 0));
     }
 
     @Test

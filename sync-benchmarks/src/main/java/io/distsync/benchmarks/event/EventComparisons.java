@@ -30,8 +30,7 @@ public final class EventComparisons {
                         Metric.RATE,
                         List.of(
                                 contender("distsync", ServiceJournal::onRedis, 50),
-                                contender("script", ScriptJournal::start, 50),
-                                contender("Axon on H2", fixture -> fixture.own(new AxonJournal(THREADS)), 50))),
+                                contender("script", ScriptJournal::start, 50))),
                 new Comparison(
                         "events-streams",
                         "50 threads, 1,000 streams",

@@ -1,4 +1,4 @@
-/** Compares the event store with a hand-written script and with Axon. */
+/** Compares the event store with a hand-written script. */
 @NullMarked
 package io.distsync.benchmarks.event;
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The comparisons of PostgreSQL mode. Each workload runs directly on loopback as {@code postgres-0ms-NAME}, and through a
- * proxy that adds 1 ms to each round trip as {@code postgres-1ms-NAME}. Jobs run only on loopback.
+ * proxy that adds 1 ms to each round trip as {@code postgres-1ms-NAME}.
  */
 public final class PostgresComparisons {
 
@@ -32,10 +32,10 @@ public final class PostgresComparisons {
 
     /** Returns the comparisons in the order of the table. */
     public static List<Comparison> all() {
-        Stream<Comparison> workloads = Stream.of(Duration.ZERO, Duration.ofMillis(1))
+        return Stream.of(Duration.ZERO, Duration.ofMillis(1))
                 .map(PostgresComparisons::new)
-                .flatMap(PostgresComparisons::comparisons);
-        return Stream.concat(workloads, JobComparisons.all().stream()).toList();
+                .flatMap(PostgresComparisons::comparisons)
+                .toList();
     }
 
     private Stream<Comparison> comparisons() {

@@ -13,7 +13,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** ShedLock's JDBC provider on the database's clock. It neither renews its lease nor waits, and has no fencing token. */
 record ShedLockRow(Pool pool, LockProvider provider) implements SharedLock {
 
-    static final String TABLE = """
+    private static final String TABLE = """
             CREATE TABLE shedlock (
                 name varchar(64) PRIMARY KEY, lock_until timestamp NOT NULL,
                 locked_at timestamp NOT NULL, locked_by varchar(255) NOT NULL)""";
@@ -23,7 +23,7 @@ record ShedLockRow(Pool pool, LockProvider provider) implements SharedLock {
         return new ShedLockRow(pool, provider(pool));
     }
 
-    static LockProvider provider(Pool pool) {
+    private static LockProvider provider(Pool pool) {
         return new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(pool.dataSource()))
                 .usingDbTime()

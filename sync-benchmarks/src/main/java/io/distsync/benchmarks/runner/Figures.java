@@ -26,9 +26,6 @@ public record Figures(Comparison comparison, List<List<Double>> values) {
     private String peer(int index) {
         Metric metric = comparison.metric();
         List<Double> peer = values.get(index);
-        if (!metric.hasSpeedUp()) {
-            return comparison.contenders().get(index).name() + " " + metric.summary(peer);
-        }
         Spread speedUp = metric.speedUps(values.get(0), peer);
         return "%s %s: **%s** %s"
                 .formatted(

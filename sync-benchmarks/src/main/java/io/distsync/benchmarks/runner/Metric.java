@@ -1,7 +1,6 @@
 package io.distsync.benchmarks.runner;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The kind of figure that a comparison measures. */
@@ -11,42 +10,12 @@ public enum Metric {
     RATE,
 
     /** Nanoseconds per operation. */
-    TIME,
-
-    /** The nanoseconds by which single events are late. The table shows the distribution over all measured rounds. */
-    DELAYS,
-
-    /** The statements in single seconds. The table shows the mean over all measured rounds. */
-    TRAFFIC;
-
-    /** Returns whether each round yields one figure for each contender, and therefore a speed-up. */
-    public boolean hasSpeedUp() {
-        return this == RATE || this == TIME;
-    }
+    TIME;
 
     /** Formats all figures of a contender. */
     String summary(List<Double> figures) {
         Spread spread = Spread.of(figures);
-        return switch (this) {
-            case RATE, TIME -> median(spread) + " " + range(spread);
-            case DELAYS ->
-                "%s (p99 %s, max %s, %d runs)"
-                        .formatted(
-                                median(spread),
-                                Spread.format(p99(figures) / unitOf(spread).size()),
-                                Spread.format(spread.max() / unitOf(spread).size()),
-                                figures.size());
-            case TRAFFIC ->
-                "%s/s (over %d s)"
-                        .formatted(
-                                Spread.format(figures.stream().collect(Collectors.averagingDouble(count -> count))),
-                                figures.size());
-        };
-    }
-
-    /** Returns the smallest figure that at least 99 % of the figures do not exceed. */
-    private static double p99(List<Double> figures) {
-        return figures.stream().sorted().toList().get((figures.size() * 99 - 1) / 100);
+        return median(spread) + " " + range(spread);
     }
 
     /**
@@ -75,9 +44,8 @@ public enum Metric {
     private Unit unitOf(Spread spread) {
         boolean millions = spread.median() >= 1e6;
         return switch (this) {
-            case RATE, TRAFFIC -> millions ? new Unit(1e6, " million/s") : new Unit(1, "/s");
+            case RATE -> millions ? new Unit(1e6, " million/s") : new Unit(1, "/s");
             case TIME -> millions ? new Unit(1e6, " ms") : new Unit(1e3, " µs");
-            case DELAYS -> new Unit(1e6, " ms");
         };
     }
 

@@ -51,16 +51,13 @@ public record Rounds(int warmUp, int measured, Duration turn) {
             }
             entrants.forEach(Entrant::verify);
             return entrants.stream()
-                    .map(entrant -> entrant.turns().stream()
-                            .skip(skipped)
-                            .flatMap(List::stream)
-                            .toList())
+                    .map(entrant -> entrant.turns().stream().skip(skipped).toList())
                     .toList();
         }
     }
 
     /** A contender's trial and the figures of its turns. */
-    private record Entrant(String label, Trial trial, List<List<Double>> turns) {
+    private record Entrant(String label, Trial trial, List<Double> turns) {
 
         static Entrant setUp(Comparison comparison, Contender contender, Fixture fixture) {
             String label = comparison.name() + ", " + contender.name();
@@ -73,7 +70,7 @@ public record Rounds(int warmUp, int measured, Duration turn) {
 
         void takeTurn(Duration turn) {
             try {
-                turns.add(trial.figures(turn));
+                turns.add(trial.run(turn));
             } catch (RuntimeException e) {
                 throw new IllegalStateException(label + ": a turn failed", e);
             }

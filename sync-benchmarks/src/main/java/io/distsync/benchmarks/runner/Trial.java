@@ -3,21 +3,14 @@ package io.distsync.benchmarks.runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** A contender that is ready to run. One thread calls its methods. */
 public interface Trial {
 
     /** Runs the workload for about the given time, and at least once. Returns a figure of the comparison's metric. */
     double run(Duration turn);
-
-    /** Takes a turn and returns its figures. Only a trial {@linkplain #ofSamples of samples} has more than one. */
-    default List<Double> figures(Duration turn) {
-        return List.of(run(turn));
-    }
 
     /** Throws an exception unless the stored result matches the work of all turns. */
     void verify();
@@ -70,33 +63,6 @@ public interface Trial {
             @Override
             public void verify() {
                 verifier.accept(operations);
-            }
-        };
-    }
-
-    /**
-     * Returns a trial whose workload runs in the background. Each turn waits for at least one sample.
-     *
-     * @param hasSamples returns whether there is a new sample
-     * @param takeSamples returns the samples since its last call
-     */
-    static Trial ofSamples(BooleanSupplier hasSamples, Supplier<List<Double>> takeSamples, Runnable verifier) {
-        return new Trial() {
-            @Override
-            public double run(Duration turn) {
-                return Spread.of(figures(turn)).median();
-            }
-
-            @Override
-            public List<Double> figures(Duration turn) {
-                Checks.pause(turn);
-                Checks.eventually("the workload yields a sample", hasSamples);
-                return takeSamples.get();
-            }
-
-            @Override
-            public void verify() {
-                verifier.run();
             }
         };
     }

@@ -20,8 +20,6 @@ public final class StateComparisons {
     private static final Product SCRIPT_AND_SEND = new Product("script and send", KafkaStore::script);
     private static final Product REDISSON_LOCK = new Product("Redisson", RedissonStore::locking);
     private static final Product REDISSON_TOPIC = new Product("Redisson", RedissonStore::publishing);
-    private static final Product HAZELCAST = new Product("Hazelcast", HazelcastStore::new);
-    private static final Product CURATOR = new Product("Curator", CuratorStore::new);
     private static final Product ATOMIC = new Product("AtomicReference", fixture -> new AtomicStore());
 
     private record Product(String name, Function<Fixture, Store> start) {}
@@ -39,12 +37,12 @@ public final class StateComparisons {
                         "single-thread",
                         "1 thread updates a state",
                         Metric.RATE,
-                        run(singleThread, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
+                        run(singleThread, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK)),
                 new Comparison(
                         "hot-key",
                         "50 threads update a state",
                         Metric.RATE,
-                        run(hotKey, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
+                        run(hotKey, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK)),
                 new Comparison(
                         "hot-key-nodes",
                         "4 nodes × 4 threads",
@@ -64,7 +62,7 @@ public final class StateComparisons {
                         "listener",
                         "Update to a listener on another node",
                         Metric.TIME,
-                        run(listener, REDIS, SCRIPT, REDISSON_TOPIC, HAZELCAST, CURATOR)),
+                        run(listener, REDIS, SCRIPT, REDISSON_TOPIC)),
                 new Comparison(
                         "fan-out",
                         "8 nodes × 100 listeners",
@@ -79,13 +77,7 @@ public final class StateComparisons {
                         "read",
                         "1 thread calls `fetchLatest`",
                         Metric.RATE,
-                        run(
-                                StateWorkloads::reads,
-                                REDIS,
-                                new Product("GET", ScriptStore::reading),
-                                REDISSON_LOCK,
-                                HAZELCAST,
-                                CURATOR)),
+                        run(StateWorkloads::reads, REDIS, new Product("GET", ScriptStore::reading), REDISSON_LOCK)),
                 new Comparison(
                         "kafka-hot-key", "50 threads, Kafka mode", Metric.RATE, run(hotKey, KAFKA, SCRIPT_AND_SEND)),
                 new Comparison(

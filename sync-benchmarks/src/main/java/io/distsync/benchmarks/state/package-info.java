@@ -1,4 +1,4 @@
-/** Compares updates, listeners and reads of a state with scripts, Redisson, Hazelcast, Curator and Kafka. */
+/** Compares updates, listeners and reads of a state with scripts, Redisson and Kafka. */
 @NullMarked
 package io.distsync.benchmarks.state;
 

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RoundsTest {
@@ -41,22 +39,6 @@ class RoundsTest {
     }
 
     @Test
-    void delaysOfAllMeasuredRoundsFormOneDistribution() {
-        Contender late = sampling("a", List.of(9e9), millis(1, 150), millis(151, 201));
-
-        assertThat(run(Metric.DELAYS, 1, 2, late).row()).contains("| 101 ms (p99 199, max 201, 201 runs) |");
-    }
-
-    @Test
-    void trafficIsAMeanWithoutASpeedUp() {
-        Contender rare = sampling("a", List.of(9.0), List.of(0.0, 0.0, 3.0), List.of(0.0));
-        Contender silent = sampling("b", List.of(9.0), List.of(0.0), List.of(0.0));
-
-        assertThat(run(Metric.TRAFFIC, 1, 2, rare, silent).row())
-                .isEqualTo("| `name` | Workload | 0.75/s (over 4 s) | b 0/s (over 2 s) |");
-    }
-
-    @Test
     void failedSetUpClosesTheEarlierContenders() {
         Contender failing = new Contender("b", fixture -> {
             throw new IllegalStateException("no server");
@@ -70,15 +52,6 @@ class RoundsTest {
     private static Figures run(Metric metric, int warmUp, int measured, Contender... contenders) {
         return new Rounds(warmUp, measured, Duration.ZERO)
                 .run(new Comparison("name", "Workload", metric, List.of(contenders)));
-    }
-
-    private static Contender sampling(String name, List<Double> first, List<Double> second, List<Double> third) {
-        Iterator<List<Double>> turns = List.of(first, second, third).iterator();
-        return new Contender(name, fixture -> Trial.ofSamples(turns::hasNext, turns::next, () -> {}));
-    }
-
-    private static List<Double> millis(int from, int to) {
-        return IntStream.rangeClosed(from, to).mapToObj(millis -> millis * 1e6).toList();
     }
 
     private Contender contender(String name, double... figures) {
