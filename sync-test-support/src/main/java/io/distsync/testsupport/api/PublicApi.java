@@ -41,6 +41,7 @@ public final class PublicApi {
      *
      * A type has one line for itself, one for each public supertype, and one for each member. A member that it inherits from
      * another public type of the module is a line of that type only; it still counts as offered, so a member may move up.
+     * The same holds for a public superclass in another module.
      *
      * "abstract" marks a method that implementations by users must have, "final" what they cannot override or extend. Both may
      * disappear, neither may be added. A class may also lose "sealed".
@@ -161,7 +162,8 @@ public final class PublicApi {
         Arrays.stream(type.getDeclaredConstructors()).forEach(constructor -> addConstructor(type, constructor));
         addMembers(type, type);
         supertypes.stream()
-                .filter(supertype -> isOfModule(supertype, type))
+                .filter(supertype ->
+                        isOfModule(supertype, type) || (!supertype.isInterface() && isPublished.test(supertype)))
                 .forEach(supertype -> addMembers(type, supertype));
     }
 
