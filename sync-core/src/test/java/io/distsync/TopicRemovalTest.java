@@ -4,7 +4,7 @@ import static io.distsync.Nodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
@@ -51,7 +51,7 @@ class TopicRemovalTest {
     @Test
     void backendThatCannotPurgeDeletesNothing() {
         service.send(CART, "state");
-        try (SyncService limited = SyncService.using(new DelegatingBackend(store) {
+        try (SyncService limited = SyncService.using(new ForwardingSyncBackend(store) {
             @Override
             public Optional<StoreAdmin> admin() {
                 return Optional.empty();
@@ -97,7 +97,7 @@ class TopicRemovalTest {
 
     private SyncService afterEachRead(IntConsumer action) {
         AtomicInteger reads = new AtomicInteger();
-        return SyncService.using(new DelegatingBackend(store) {
+        return SyncService.using(new ForwardingSyncBackend(store) {
             @Override
             public CompletionStage<Page> read(String topic, Selection selection) {
                 return super.read(topic, selection)

@@ -3,7 +3,7 @@ package io.distsync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.ChangeListener;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -308,7 +308,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
         protected void closeRecipe() {}
     }
 
-    private final class HeldReplies extends DelegatingBackend {
+    private final class HeldReplies extends ForwardingSyncBackend {
 
         HeldReplies(SyncBackend backend) {
             super(backend);

@@ -3,31 +3,18 @@ package io.distsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.backend.BackendInfo;
-import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
-import io.distsync.backend.Commit;
-import io.distsync.backend.CommitResult;
-import io.distsync.backend.History;
-import io.distsync.backend.Lease;
-import io.distsync.backend.Page;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Scope;
-import io.distsync.backend.Selection;
-import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -97,73 +84,15 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
 
     private record ThreadsBefore(Set<Thread> threads) {}
 
-    private final class WatchedBackend implements SyncBackend {
-
-        private final SyncBackend backend;
+    private final class WatchedBackend extends ForwardingSyncBackend {
 
         WatchedBackend(SyncBackend backend) {
-            this.backend = backend;
-        }
-
-        @Override
-        public CompletionStage<Page> read(String topic, Selection selection) {
-            return backend.read(topic, selection);
-        }
-
-        @Override
-        public CompletionStage<CommitResult> commit(Commit commit) {
-            return backend.commit(commit);
-        }
-
-        @Override
-        @SuppressWarnings("deprecation")
-        public @Nullable Version foresee(Version head, Commit commit, int mutation) {
-            return backend.foresee(head, commit, mutation);
-        }
-
-        @Override
-        public CompletionStage<History> history(String topic, Version after, int limit) {
-            return backend.history(topic, after, limit);
+            super(backend);
         }
 
         @Override
         public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-            return new WatchedSubscription(topic, scope, backend.follow(topic, after, scope, listener));
-        }
-
-        @Override
-        public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-            return backend.keepAlive(leases);
-        }
-
-        @Override
-        public Optional<CacheStore> openCacheStore() {
-            return backend.openCacheStore();
-        }
-
-        @Override
-        public CompletionStage<Optional<Instant>> readClock() {
-            return backend.readClock();
-        }
-
-        @Override
-        public Optional<StoreAdmin> admin() {
-            return backend.admin();
-        }
-
-        @Override
-        public SyncBackend unwrap() {
-            return backend.unwrap();
-        }
-
-        @Override
-        public BackendInfo info() {
-            return backend.info();
-        }
-
-        @Override
-        public void close() {
-            backend.close();
+            return new WatchedSubscription(topic, scope, super.follow(topic, after, scope, listener));
         }
     }
 

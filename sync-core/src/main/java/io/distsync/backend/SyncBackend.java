@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * attempt certainly had no effect, and with {@link io.distsync.error.OutcomeUnknownException} otherwise.
  *
  * <p>The {@linkplain io.distsync.backend package documentation} defines the values, the steps of a commit and the failures.
- * To implement this interface, extend {@code io.distsync.backend.support.AbstractSyncBackend}.
+ * To implement this interface, extend {@code io.distsync.backend.support.AbstractSyncBackend}. To wrap a backend, extend
+ * {@link ForwardingSyncBackend}.
  */
 public interface SyncBackend extends AutoCloseable {
 

@@ -7,7 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.text.TopicName;
@@ -31,7 +31,7 @@ class SyncAdminTest {
     private final LocalSyncBackend store = LocalSyncBackend.create();
 
     @AutoClose
-    private final SyncService service = SyncService.using(new DelegatingBackend(store) {
+    private final SyncService service = SyncService.using(new ForwardingSyncBackend(store) {
         @Override
         public CompletionStage<CommitResult> commit(Commit commit) {
             return full.get() ? CompletableFuture.failedFuture(new RejectedException("full")) : super.commit(commit);

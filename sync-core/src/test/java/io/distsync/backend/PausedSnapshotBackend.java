@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Pauses each snapshot after its first page, so that a test can write between two pages. */
-public final class PausedSnapshotBackend extends DelegatingBackend {
+public final class PausedSnapshotBackend extends ForwardingSyncBackend {
 
     /** A number of entries that needs more than one page. */
     public static final int ENTRIES = 300;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.SyncService;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.NotAppliedException;
 import io.distsync.event.Accounts;
@@ -36,7 +36,7 @@ class CheckpointBackupTest extends BackupTestBase {
 
     private final AtomicInteger attempts = new AtomicInteger();
 
-    private static final class Unclosed extends DelegatingBackend {
+    private static final class Unclosed extends ForwardingSyncBackend {
 
         Unclosed(SyncBackend backend) {
             super(backend);

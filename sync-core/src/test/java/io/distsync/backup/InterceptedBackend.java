@@ -2,8 +2,8 @@ package io.distsync.backup;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FenceListing;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each request to an interceptor, which may change the store first, fail the request or lose its reply. */
-class InterceptedBackend extends DelegatingBackend implements StoreAdmin {
+class InterceptedBackend extends ForwardingSyncBackend implements StoreAdmin {
 
     interface Interceptor {
         CompletionStage<?> intercept(String operation, String topic, Supplier<CompletionStage<?>> request);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -322,7 +322,7 @@ class RestoreTest extends BackupTestBase {
     }
 
     private SyncBackend targetWith(int maxPayloadBytes, Map<String, String> details) {
-        return new DelegatingBackend(target) {
+        return new ForwardingSyncBackend(target) {
             @Override
             public BackendInfo info() {
                 return new BackendInfo("small", true, maxPayloadBytes, null, details);

@@ -8,7 +8,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
@@ -73,7 +73,7 @@ class LeasedCounterCloseTest {
     }
 
     private SyncBackend rejectable(SyncBackend store) {
-        return new DelegatingBackend(store) {
+        return new ForwardingSyncBackend(store) {
             @Override
             public CompletionStage<CommitResult> commit(Commit commit) {
                 return rejecting.get()

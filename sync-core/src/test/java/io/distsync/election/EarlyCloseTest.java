@@ -11,7 +11,7 @@ import io.distsync.Topic;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -154,7 +154,7 @@ class EarlyCloseTest {
     }
 
     /** Holds matching commits back until the test releases them. */
-    private static final class HoldingBackend extends DelegatingBackend {
+    private static final class HoldingBackend extends ForwardingSyncBackend {
 
         private final CompletableFuture<Void> released = new CompletableFuture<>();
         private volatile Predicate<Commit> holding = commit -> false;

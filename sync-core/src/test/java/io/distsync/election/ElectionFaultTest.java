@@ -10,7 +10,7 @@ import io.distsync.Topic;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
@@ -257,7 +257,7 @@ class ElectionFaultTest {
     }
 
     /** Simulates a rewind by switching to a second store with the same epoch and a shorter history. */
-    private static final class RewindingBackend extends DelegatingBackend {
+    private static final class RewindingBackend extends ForwardingSyncBackend {
 
         private final SyncBackend later;
         private final List<Runnable> resubscriptions = new CopyOnWriteArrayList<>();

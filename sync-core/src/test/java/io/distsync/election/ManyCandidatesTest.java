@@ -11,7 +11,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.PausedSnapshotBackend;
 import io.distsync.backend.Selection;
@@ -169,7 +169,7 @@ class ManyCandidatesTest {
     }
 
     /** Counts reads, and the entries they return. */
-    private static final class CountingBackend extends DelegatingBackend {
+    private static final class CountingBackend extends ForwardingSyncBackend {
 
         private final AtomicInteger reads = new AtomicInteger();
         private final AtomicInteger entries = new AtomicInteger();

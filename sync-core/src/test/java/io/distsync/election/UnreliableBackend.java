@@ -4,8 +4,8 @@ import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Counts commits, and can reject them, lose their replies or drop changes. */
-final class UnreliableBackend extends DelegatingBackend {
+final class UnreliableBackend extends ForwardingSyncBackend {
 
     private final AtomicInteger commits = new AtomicInteger();
     private volatile @Nullable Predicate<Commit> losing;

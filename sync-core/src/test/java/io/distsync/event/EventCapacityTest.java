@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import java.util.List;
@@ -44,7 +44,7 @@ class EventCapacityTest {
     }
 
     private static SyncBackend reporting(BackendInfo info) {
-        return new DelegatingBackend(LocalSyncBackend.create()) {
+        return new ForwardingSyncBackend(LocalSyncBackend.create()) {
             @Override
             public BackendInfo info() {
                 return info;

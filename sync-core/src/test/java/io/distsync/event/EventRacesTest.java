@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
@@ -38,7 +38,7 @@ class EventRacesTest {
     private final LocalSyncBackend backend = LocalSyncBackend.create();
     private volatile Runnable beforeCall = () -> {};
     private final SyncService others = SyncService.builder(backend).build();
-    private final SyncService observed = SyncService.builder(new DelegatingBackend(backend) {
+    private final SyncService observed = SyncService.builder(new ForwardingSyncBackend(backend) {
                 @Override
                 public CompletionStage<Page> read(String topic, Selection selection) {
                     beforeCall.run();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
@@ -43,7 +43,7 @@ class FencedResendTest {
     }
 
     private SyncBackend losingFirstReply(SyncBackend backend, Runnable meanwhile) {
-        return new DelegatingBackend(backend) {
+        return new ForwardingSyncBackend(backend) {
             @Override
             public CompletionStage<CommitResult> commit(Commit commit) {
                 if (commits.incrementAndGet() > 1) {

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.SyncService;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -183,7 +183,7 @@ class StreamSubscribersTest {
         return selection instanceof Selection.Keys keys && keys.keys().stream().anyMatch(Keys::isSharedChunk);
     }
 
-    private final class ObservedBackend extends DelegatingBackend {
+    private final class ObservedBackend extends ForwardingSyncBackend {
 
         ObservedBackend() {
             super(StreamSubscribersTest.this.backend);

@@ -4,8 +4,8 @@ import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The connection of a simulated node to the store. Each message takes a few milliseconds, unless a fault delays or drops it. */
-final class SimulatedLink extends DelegatingBackend {
+final class SimulatedLink extends ForwardingSyncBackend {
 
     private static final int CLIENT_TIMEOUT_MILLIS = 1_000;
 

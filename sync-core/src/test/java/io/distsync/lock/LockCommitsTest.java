@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.lease.Release;
@@ -201,7 +201,7 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
     }
 
     /** Delays commits until the test forwards or fails them. */
-    static final class PausableStore extends DelegatingBackend {
+    static final class PausableStore extends ForwardingSyncBackend {
 
         private final List<Integer> sent = new ArrayList<>();
         private final List<Runnable> held = new ArrayList<>();

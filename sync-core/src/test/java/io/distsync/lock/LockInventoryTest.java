@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncService;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
@@ -42,7 +42,7 @@ class LockInventoryTest {
     }
 
     private static SyncBackend withAdmin(SyncBackend backend, StoreAdmin admin) {
-        return new DelegatingBackend(backend) {
+        return new ForwardingSyncBackend(backend) {
             @Override
             public Optional<StoreAdmin> admin() {
                 return Optional.of(admin);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncMap;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
@@ -145,7 +145,7 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
     }
 
     /** Applies the next join, runs an action and then drops the reply. */
-    static final class LosingReplies extends DelegatingBackend {
+    static final class LosingReplies extends ForwardingSyncBackend {
 
         private final AtomicReference<Runnable> next = new AtomicReference<>();
         private volatile int reads;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
@@ -105,7 +105,7 @@ class LockWakeUpsTest {
     }
 
     /** Counts reads and renewals. */
-    private static final class CountingBackend extends DelegatingBackend {
+    private static final class CountingBackend extends ForwardingSyncBackend {
 
         private final AtomicInteger calls = new AtomicInteger();
 

@@ -14,7 +14,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
@@ -279,7 +279,7 @@ class RegistrationFaultTest {
         HELD_COMMITS
     }
 
-    private static final class FaultyBackend extends DelegatingBackend {
+    private static final class FaultyBackend extends ForwardingSyncBackend {
 
         private record Held(Commit commit, CompletableFuture<CommitResult> result) {}
 

@@ -6,7 +6,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -49,7 +49,7 @@ class PermitRepliesTest {
     }
 
     /** Replies to the join and delays all later commit replies until the test resumes them. */
-    private static final class SilentAfterJoin extends DelegatingBackend {
+    private static final class SilentAfterJoin extends ForwardingSyncBackend {
 
         private final CompletableFuture<Void> resumed = new CompletableFuture<>();
         private volatile boolean joined;

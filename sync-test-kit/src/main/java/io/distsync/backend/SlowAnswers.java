@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** A backend that executes each request immediately and delays the reply. */
-public final class SlowAnswers extends DelegatingBackend {
+public final class SlowAnswers extends ForwardingSyncBackend {
 
     private volatile Duration delay = Duration.ZERO;
 

@@ -26,7 +26,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the topics with one random prefix as a store of their own, so that a shared store appears empty. */
+/**
+ * Shows the topics with one random prefix as a store of their own, so that a shared store appears empty. It is no
+ * {@code ForwardingSyncBackend}, because a forwarded call would lack the prefix.
+ */
 final class Partition implements SyncBackend, StoreAdmin {
 
     private final String prefix = "backup." + UUID.randomUUID() + "/";

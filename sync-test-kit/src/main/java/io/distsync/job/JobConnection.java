@@ -3,7 +3,7 @@ package io.distsync.job;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A node's connection to any store. It counts calls, delays writes, and replaces the wall clock of the store. */
-final class JobConnection extends DelegatingBackend {
+final class JobConnection extends ForwardingSyncBackend {
 
     final AtomicInteger calls = new AtomicInteger();
     final AtomicInteger subscriptions = new AtomicInteger();

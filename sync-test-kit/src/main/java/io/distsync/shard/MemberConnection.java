@@ -4,8 +4,8 @@ import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** A node's connection to any store. It counts calls, and injects faults into the topics of shard groups. */
-final class MemberConnection extends DelegatingBackend {
+final class MemberConnection extends ForwardingSyncBackend {
 
     /* Threads. The monitor orders the deliveries of the feed. All other fields are atomic or volatile. */
 

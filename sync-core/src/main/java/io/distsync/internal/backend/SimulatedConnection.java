@@ -1,11 +1,13 @@
 package io.distsync.internal.backend;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,14 +36,13 @@ import java.util.function.Supplier;
  *
  * <p>Several connections to one store act as several nodes. Closing a connection leaves the store open.
  */
-public final class SimulatedConnection implements SyncBackend {
+public final class SimulatedConnection extends ForwardingSyncBackend {
 
     /*
      * Threads. A request reaches the store on the calling thread. The scheduler's thread delivers all replies and events, as
      * the event loop of a client does. It runs tasks with equal delays in order, which keeps the order of each feed.
      */
 
-    private final SyncBackend store;
     private final Duration replyDelay;
     private final Duration feedDelay;
     private final Scheduler scheduler;
@@ -54,7 +56,7 @@ public final class SimulatedConnection implements SyncBackend {
     }
 
     SimulatedConnection(SyncBackend store, Duration delay, Scheduler scheduler) {
-        this.store = store;
+        super(store);
         this.replyDelay = delay;
         this.feedDelay = delay.multipliedBy(2);
         this.scheduler = scheduler;
@@ -62,28 +64,28 @@ public final class SimulatedConnection implements SyncBackend {
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return request(() -> store.read(topic, selection).thenApply(Transfers::page));
+        return request(() -> super.read(topic, selection).thenApply(Transfers::page));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        return request(() -> store.commit(Transfers.commit(commit)).thenApply(Transfers::result));
+        return request(() -> super.commit(Transfers.commit(commit)).thenApply(Transfers::result));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
-        return request(() -> store.history(topic, after, limit).thenApply(Transfers::history));
+        return request(() -> super.history(topic, after, limit).thenApply(Transfers::history));
     }
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return request(() -> store.keepAlive(leases));
+        return request(() -> super.keepAlive(leases));
     }
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         DelayedListener delayed = new DelayedListener(Objects.requireNonNull(listener, "listener"));
-        Subscription source = store.follow(topic, after, scope, delayed);
+        Subscription source = super.follow(topic, after, scope, delayed);
         Subscription subscription = () -> {
             source.close();
             delayed.mute();
@@ -104,14 +106,15 @@ public final class SimulatedConnection implements SyncBackend {
         return after(feedDelay);
     }
 
+    /** Offers no shared level, because its requests would bypass the delay. */
     @Override
-    public SyncBackend unwrap() {
-        return store.unwrap();
+    public Optional<CacheStore> openCacheStore() {
+        return Optional.empty();
     }
 
     @Override
     public BackendInfo info() {
-        BackendInfo info = store.info();
+        BackendInfo info = super.info();
         return new BackendInfo(info.name(), true, info.maxPayloadBytes(), info.unreachableSince(), info.details());
     }
 

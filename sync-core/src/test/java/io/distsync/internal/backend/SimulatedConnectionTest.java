@@ -18,6 +18,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.testsupport.api.InheritedMethods;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.math.BigDecimal;
@@ -58,6 +59,12 @@ class SimulatedConnectionTest {
         time.advance(DELAY);
         assertThat(delivered).isCompleted();
         assertThat(events).containsExactly("snapshot", "CURRENT", "changes");
+    }
+
+    @Test
+    void onlyKnownMethodsBypassTheDelay() {
+        assertThat(InheritedMethods.of(SimulatedConnection.class))
+                .containsExactly("admin", "foresee", "readClock", "unwrap");
     }
 
     @Test

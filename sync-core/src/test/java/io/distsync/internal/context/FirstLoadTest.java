@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
@@ -39,7 +39,7 @@ class FirstLoadTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private volatile BackendInfo info = BackendInfo.of("test");
-    private final SyncBackend backend = new DelegatingBackend(LocalSyncBackend.create()) {
+    private final SyncBackend backend = new ForwardingSyncBackend(LocalSyncBackend.create()) {
         @Override
         public BackendInfo info() {
             return info;

@@ -8,7 +8,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -200,7 +200,7 @@ class LeaseKeeperTest {
     }
 
     /** Records renewals and can withhold their replies. */
-    private static final class Renewals extends DelegatingBackend {
+    private static final class Renewals extends ForwardingSyncBackend {
 
         private final List<List<Lease>> calls = new CopyOnWriteArrayList<>();
         private final List<CompletableFuture<List<Lease>>> pendingReplies = new CopyOnWriteArrayList<>();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.DelegatingBackend;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.time.VirtualTime;
@@ -34,7 +34,7 @@ class MinimumHoldMarkersTest {
     }
 
     private static SyncBackend withInfo(SyncBackend store, BackendInfo info) {
-        return new DelegatingBackend(store) {
+        return new ForwardingSyncBackend(store) {
             @Override
             public BackendInfo info() {
                 return info;

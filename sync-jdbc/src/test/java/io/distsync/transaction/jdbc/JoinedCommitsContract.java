@@ -14,8 +14,8 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.ChangeListener;
-import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -109,7 +109,7 @@ abstract class JoinedCommitsContract {
 
     /** Returns a service whose views receive nothing but its own writes. */
     SyncService withoutFeed() {
-        return SyncService.using(new DelegatingBackend(backend()) {
+        return SyncService.using(new ForwardingSyncBackend(backend()) {
             @Override
             public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
                 listener.onSnapshot(new Page(Version.ABSENT, List.of(), false));

@@ -3,17 +3,9 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.distsync.admin.ResourceKind;
-import io.distsync.backend.BackendInfo;
-import io.distsync.backend.ChangeListener;
-import io.distsync.backend.Commit;
-import io.distsync.backend.CommitResult;
-import io.distsync.backend.History;
-import io.distsync.backend.Lease;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
-import io.distsync.backend.Scope;
-import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
-import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
@@ -21,14 +13,11 @@ import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
-import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,14 +44,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class only delegates. It exceeds 400 lines because it contains its public {@link Builder}.
  */
-public final class RaftSyncBackend implements SyncBackend {
+public final class RaftSyncBackend extends ForwardingSyncBackend {
 
     private final RaftNode node;
-    private final StoreClient client;
 
-    private RaftSyncBackend(Settings settings) {
-        node = RaftNode.start(settings);
-        client = new StoreClient(node.store());
+    private RaftSyncBackend(RaftNode node) {
+        super(new StoreClient(node.store()));
+        this.node = node;
     }
 
     /** Returns a builder for a member that keeps its data in the directory. The member creates a missing directory. */
@@ -101,38 +89,13 @@ public final class RaftSyncBackend implements SyncBackend {
         return OfflineExport.run(requireNonNull(directory, "directory"), requireNonNull(file, "file"));
     }
 
-    @Override
-    public CompletionStage<Page> read(String topic, Selection selection) {
-        return client.read(topic, selection);
-    }
-
-    @Override
-    public CompletionStage<CommitResult> commit(Commit commit) {
-        return client.commit(commit);
-    }
-
-    @Override
-    public CompletionStage<History> history(String topic, Version after, int limit) {
-        return client.history(topic, after, limit);
-    }
-
-    @Override
-    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        return client.follow(topic, after, scope, listener);
-    }
-
-    @Override
-    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return client.keepAlive(leases);
-    }
-
     /**
      * Reads the median of the wall clocks of the voters. The read fails if no majority replies, or if the replies leave the
      * median uncertain by more than a minute. The result is empty while too many voters run a release that reports no clock.
      */
     @Override
     public CompletionStage<Optional<Instant>> readClock() {
-        return client.readClock();
+        return super.readClock();
     }
 
     /**
@@ -141,12 +104,12 @@ public final class RaftSyncBackend implements SyncBackend {
      */
     @Override
     public Optional<StoreAdmin> admin() {
-        return client.admin();
+        return super.admin();
     }
 
     @Override
-    public BackendInfo info() {
-        return client.info();
+    public SyncBackend unwrap() {
+        return this;
     }
 
     /** Returns this member's view of the cluster, without I/O. */
@@ -225,7 +188,7 @@ public final class RaftSyncBackend implements SyncBackend {
     /** Stops this member, which remains part of the cluster. A leader first transfers its leadership. */
     @Override
     public void close() {
-        client.close();
+        super.close();
         node.close();
     }
 
@@ -427,7 +390,7 @@ public final class RaftSyncBackend implements SyncBackend {
          */
         public RaftSyncBackend build() {
             Address address = ownAddress();
-            return new RaftSyncBackend(new Settings(
+            return new RaftSyncBackend(RaftNode.start(new Settings(
                     directory.toAbsolutePath(),
                     cluster,
                     name,
@@ -445,7 +408,7 @@ public final class RaftSyncBackend implements SyncBackend {
                     quotaBytes,
                     discardLogFrom,
                     time,
-                    wallClock));
+                    wallClock)));
         }
 
         private Address ownAddress() {

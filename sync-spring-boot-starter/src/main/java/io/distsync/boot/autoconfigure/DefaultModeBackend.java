@@ -2,13 +2,10 @@ package io.distsync.boot.autoconfigure;
 
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
-import io.distsync.backend.BackendInfo;
-import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.History;
-import io.distsync.backend.Lease;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -16,10 +13,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
-import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Wraps the local backend of an application that has not set {@code sync.mode}, and warns at the first use of each kind of
  * topic. Each recipe is one kind, and all states and maps together are another.
  */
-final class DefaultModeBackend implements SyncBackend {
+final class DefaultModeBackend extends ForwardingSyncBackend {
 
     private static final Logger log = LoggerFactory.getLogger(DefaultModeBackend.class);
 
@@ -41,11 +35,10 @@ final class DefaultModeBackend implements SyncBackend {
     /** Counters are ordinary topics without an owner. */
     private static final String COUNTERS = "counter:";
 
-    private final SyncBackend backend;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     DefaultModeBackend(SyncBackend backend) {
-        this.backend = backend;
+        super(backend);
     }
 
     @Override
@@ -55,7 +48,7 @@ final class DefaultModeBackend implements SyncBackend {
         } else {
             used(commit.topic());
         }
-        return backend.commit(commit);
+        return super.commit(commit);
     }
 
     private void used(String topic) {
@@ -90,47 +83,12 @@ final class DefaultModeBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         used(topic);
-        return backend.read(topic, selection);
-    }
-
-    @Override
-    public CompletionStage<History> history(String topic, Version after, int limit) {
-        return backend.history(topic, after, limit);
+        return super.read(topic, selection);
     }
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         used(topic);
-        return backend.follow(topic, after, scope, listener);
-    }
-
-    @Override
-    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return backend.keepAlive(leases);
-    }
-
-    @Override
-    public Optional<CacheStore> openCacheStore() {
-        return backend.openCacheStore();
-    }
-
-    @Override
-    public CompletionStage<Optional<Instant>> readClock() {
-        return backend.readClock();
-    }
-
-    @Override
-    public SyncBackend unwrap() {
-        return backend.unwrap();
-    }
-
-    @Override
-    public BackendInfo info() {
-        return backend.info();
-    }
-
-    @Override
-    public void close() {
-        backend.close();
+        return super.follow(topic, after, scope, listener);
     }
 }

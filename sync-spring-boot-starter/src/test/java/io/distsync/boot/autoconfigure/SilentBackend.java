@@ -1,20 +1,20 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
-import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.Subscription;
+import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,9 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory backend that injects failures and counts requests. */
-public final class SilentBackend implements SyncBackend {
+public final class SilentBackend extends ForwardingSyncBackend {
 
-    private final SyncBackend store;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger renewals = new AtomicInteger();
     private volatile @Nullable Supplier<? extends RuntimeException> refusal;
@@ -35,7 +34,7 @@ public final class SilentBackend implements SyncBackend {
     }
 
     public SilentBackend(SyncBackend store) {
-        this.store = store;
+        super(store);
     }
 
     /** Fails every request before it takes effect. {@code null} clears the fault. */
@@ -70,46 +69,40 @@ public final class SilentBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         requests.incrementAndGet();
-        return withFaults(() -> store.read(topic, selection));
+        return withFaults(() -> super.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
         requests.incrementAndGet();
-        return withFaults(() -> store.commit(commit));
+        return withFaults(() -> super.commit(commit));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
         requests.incrementAndGet();
-        return withFaults(() -> store.history(topic, after, limit));
+        return withFaults(() -> super.history(topic, after, limit));
     }
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         renewals.incrementAndGet();
-        return withFaults(() -> store.keepAlive(leases));
+        return withFaults(() -> super.keepAlive(leases));
+    }
+
+    /** Offers no inventory, because its requests would bypass the faults. */
+    @Override
+    public Optional<StoreAdmin> admin() {
+        return Optional.empty();
     }
 
     @Override
-    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        return store.follow(topic, after, scope, listener);
-    }
-
-    @Override
-    @Deprecated
-    @SuppressWarnings({"deprecation", "InlineMeSuggester"})
-    public @Nullable Version foresee(Version head, Commit commit, int mutation) {
-        return store.foresee(head, commit, mutation);
+    public SyncBackend unwrap() {
+        return this;
     }
 
     @Override
     public BackendInfo info() {
         return BackendInfo.of("silent");
-    }
-
-    @Override
-    public void close() {
-        store.close();
     }
 }

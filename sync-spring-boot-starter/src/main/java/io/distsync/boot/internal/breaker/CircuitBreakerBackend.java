@@ -1,17 +1,13 @@
 package io.distsync.boot.internal.breaker;
 
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.CacheStore;
-import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
-import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.StoreAdmin;
-import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
@@ -31,7 +27,6 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * Decorates a backend with a circuit breaker. While the circuit is open, reads and commits fail immediately with a
  * {@link NotAppliedException}, which the service does not retry. Lease renewals and subscriptions are never blocked.
  */
-final class CircuitBreakerBackend implements SyncBackend {
+final class CircuitBreakerBackend extends ForwardingSyncBackend {
 
     /*
      * Outcomes. Any result, including a conflict, counts as a response. BackendUnavailableException and
@@ -66,6 +61,9 @@ final class CircuitBreakerBackend implements SyncBackend {
      * application-defined breaker. Health must report all causes alike, so any thread that finds the circuit open
      * records the time.
      *
+     * Bypasses. Feeds reconnect automatically, and caches degrade without failing. A read of the clock is rare and has no
+     * topic that a probe could read. The inventory must show the store to operators while the circuit is open.
+     *
      * Threads. Stages complete on backend threads. The thread that detects a transition updates `outage` or `openedAt`
      * atomically. Probes run on the scheduler. Each probe schedules the next while its outage is current, so each
      * outage has exactly one chain of probes.
@@ -75,7 +73,6 @@ final class CircuitBreakerBackend implements SyncBackend {
 
     private static final Set<State> PERMITTING_STATES = EnumSet.of(State.CLOSED, State.DISABLED, State.METRICS_ONLY);
 
-    private final SyncBackend backend;
     private final CircuitBreaker breaker;
     private final Duration openAfter;
     private final Duration probeInterval;
@@ -99,7 +96,7 @@ final class CircuitBreakerBackend implements SyncBackend {
             Duration probeInterval,
             Scheduler scheduler,
             TimeSource time) {
-        this.backend = backend;
+        super(backend);
         this.breaker = breaker;
         this.openAfter = openAfter;
         this.probeInterval = probeInterval;
@@ -111,17 +108,17 @@ final class CircuitBreakerBackend implements SyncBackend {
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return guarded(topic, () -> backend.read(topic, selection));
+        return guarded(topic, () -> super.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        return guarded(commit.topic(), () -> backend.commit(commit));
+        return guarded(commit.topic(), () -> super.commit(commit));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
-        return guarded(topic, () -> backend.history(topic, after, limit));
+        return guarded(topic, () -> super.history(topic, after, limit));
     }
 
     private <R> CompletionStage<R> guarded(String topic, Supplier<CompletionStage<R>> request) {
@@ -171,53 +168,17 @@ final class CircuitBreakerBackend implements SyncBackend {
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         if (leases.isEmpty()) {
-            return backend.keepAlive(leases);
+            return super.keepAlive(leases);
         }
         String topic = leases.iterator().next().topic();
         long startNanos = time.nanos();
-        return backend.keepAlive(leases).whenComplete((gone, failure) -> recordOutcome(topic, startNanos, failure));
-    }
-
-    /** Bypasses the breaker, because feeds reconnect automatically. */
-    @Override
-    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        return backend.follow(topic, after, scope, listener);
-    }
-
-    /** Bypasses the breaker, because caches degrade without failing. */
-    @Override
-    public Optional<CacheStore> openCacheStore() {
-        return backend.openCacheStore();
-    }
-
-    /** Bypasses the breaker, because the read is rare and has no topic that a probe could read. */
-    @Override
-    public CompletionStage<Optional<Instant>> readClock() {
-        return backend.readClock();
-    }
-
-    /** Bypasses the breaker, so that an open circuit does not hide the store from operators. */
-    @Override
-    public Optional<StoreAdmin> admin() {
-        return backend.admin();
-    }
-
-    @Override
-    public SyncBackend unwrap() {
-        return backend.unwrap();
-    }
-
-    @Override
-    @Deprecated
-    @SuppressWarnings({"deprecation", "InlineMeSuggester"})
-    public @Nullable Version foresee(Version head, Commit commit, int mutation) {
-        return backend.foresee(head, commit, mutation);
+        return super.keepAlive(leases).whenComplete((gone, failure) -> recordOutcome(topic, startNanos, failure));
     }
 
     /** Adds the circuit state to the backend's information. An open circuit marks the store as unreachable. */
     @Override
     public BackendInfo info() {
-        BackendInfo info = backend.info();
+        BackendInfo info = super.info();
         Map<String, String> details = new LinkedHashMap<>(info.details());
         details.put("circuitBreaker", breaker.getState().name());
         Instant opened = openSince();
@@ -235,11 +196,6 @@ final class CircuitBreakerBackend implements SyncBackend {
         }
         return new BackendInfo(
                 info.name(), info.serializes(), info.maxPayloadBytes(), unreachableSince, details, info.broadcast());
-    }
-
-    @Override
-    public void close() {
-        backend.close();
     }
 
     // --- outcomes ---------------------------------------------------------------------------------------------------

@@ -1,17 +1,16 @@
 package io.distsync.boot.internal.restore;
 
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.version.Version;
@@ -20,7 +19,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -30,41 +28,40 @@ import org.jspecify.annotations.Nullable;
  * Holds back all requests and subscriptions until a {@link RestoreCheck} has passed. Afterwards, a request costs one volatile read.
  * The inventory and the shared level of caches need no check.
  */
-final class CheckedBackend implements SyncBackend {
+final class CheckedBackend extends ForwardingSyncBackend {
 
-    private final SyncBackend backend;
     private final RestoreCheck check;
 
     CheckedBackend(SyncBackend backend, RestoreCheck check) {
-        this.backend = backend;
+        super(backend);
         this.check = check;
     }
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return check.hasPassed() ? backend.read(topic, selection) : afterCheck(() -> backend.read(topic, selection));
+        return check.hasPassed() ? super.read(topic, selection) : afterCheck(() -> super.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        return check.hasPassed() ? backend.commit(commit) : afterCheck(() -> backend.commit(commit));
+        return check.hasPassed() ? super.commit(commit) : afterCheck(() -> super.commit(commit));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
         return check.hasPassed()
-                ? backend.history(topic, after, limit)
-                : afterCheck(() -> backend.history(topic, after, limit));
+                ? super.history(topic, after, limit)
+                : afterCheck(() -> super.history(topic, after, limit));
     }
 
     /** A joined transaction reaches the store on another path, so it renews no leases to await the check. */
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         if (check.hasPassed()) {
-            return backend.keepAlive(leases);
+            return super.keepAlive(leases);
         }
         List<Lease> copy = List.copyOf(leases);
-        return afterCheck(() -> backend.keepAlive(copy));
+        return afterCheck(() -> super.keepAlive(copy));
     }
 
     private <R> CompletionStage<R> afterCheck(Supplier<CompletionStage<R>> request) {
@@ -77,37 +74,17 @@ final class CheckedBackend implements SyncBackend {
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         if (check.hasPassed()) {
-            return backend.follow(topic, after, scope, listener);
+            return super.follow(topic, after, scope, listener);
         }
-        HeldSubscription held = new HeldSubscription(() -> backend.follow(topic, after, scope, listener), listener);
+        HeldSubscription held = new HeldSubscription(() -> super.follow(topic, after, scope, listener), listener);
         held.awaitCheck();
         return held;
-    }
-
-    @Override
-    public Optional<CacheStore> openCacheStore() {
-        return backend.openCacheStore();
-    }
-
-    @Override
-    public CompletionStage<Optional<Instant>> readClock() {
-        return backend.readClock();
-    }
-
-    @Override
-    public Optional<StoreAdmin> admin() {
-        return backend.admin();
-    }
-
-    @Override
-    public SyncBackend unwrap() {
-        return backend.unwrap();
     }
 
     /** A refused store counts as unreachable, so that health and alerts report it. */
     @Override
     public BackendInfo info() {
-        BackendInfo info = backend.info();
+        BackendInfo info = super.info();
         Instant refused = check.refusedSince();
         if (refused == null) {
             return info;
@@ -116,11 +93,6 @@ final class CheckedBackend implements SyncBackend {
         details.put("restore", "incomplete");
         return new BackendInfo(
                 info.name(), info.serializes(), info.maxPayloadBytes(), refused, details, info.broadcast());
-    }
-
-    @Override
-    public void close() {
-        backend.close();
     }
 
     /** A subscription that opens when the check has passed. Its monitor keeps the callbacks from overlapping. */
@@ -156,7 +128,7 @@ final class CheckedBackend implements SyncBackend {
             }
             check.enqueueForRetry(this::awaitCheck);
             // Raft views are stale without a majority. Other modes resync until their first connection.
-            if (!stale && backend.info().name().equals("raft")) {
+            if (!stale && info().name().equals("raft")) {
                 stale = true;
                 listener.onState(FeedState.STALE);
             }

@@ -21,6 +21,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
+import io.distsync.testsupport.api.InheritedMethods;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -28,11 +29,9 @@ import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -317,15 +316,10 @@ class CircuitBreakerBackendTest {
                 .join();
     }
 
-    /** A new default method of the interface must also be delegated. */
     @Test
-    void overridesEveryBackendMethod() {
-        for (Method method : SyncBackend.class.getDeclaredMethods()) {
-            assertThat(CircuitBreakerBackend.class.getDeclaredMethods())
-                    .as(method.toString())
-                    .anyMatch(own -> own.getName().equals(method.getName())
-                            && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
-        }
+    void onlyKnownMethodsBypassTheBreaker() {
+        assertThat(InheritedMethods.of(CircuitBreakerBackend.class))
+                .containsExactly("admin", "close", "follow", "foresee", "openCacheStore", "readClock", "unwrap");
     }
 
     private void open(Supplier<RuntimeException> failure) {

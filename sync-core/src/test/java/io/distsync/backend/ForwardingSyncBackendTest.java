@@ -1,0 +1,79 @@
+package io.distsync.backend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+
+import io.distsync.backend.kafka.KafkaSyncBackend;
+import io.distsync.testsupport.api.InheritedMethods;
+import io.distsync.version.Version;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ForwardingSyncBackendTest {
+
+    private static final Map<Class<?>, Object> SAMPLES = Map.ofEntries(
+            Map.entry(String.class, "topic"),
+            Map.entry(int.class, 7),
+            Map.entry(Version.class, Version.ABSENT),
+            Map.entry(Selection.class, Selection.none()),
+            Map.entry(Scope.class, Scope.log()),
+            Map.entry(Commit.class, Commit.of("topic", new RequestId(1, 1), Version.ABSENT, List.of(), List.of())),
+            Map.entry(Optional.class, Optional.of("result")),
+            Map.entry(BackendInfo.class, BackendInfo.of("wrapped")));
+
+    static Method[] methods() {
+        return SyncBackend.class.getMethods();
+    }
+
+    @ParameterizedTest
+    @MethodSource("methods")
+    void forwardsTheArgumentsAndTheResult(Method method) throws ReflectiveOperationException {
+        Object[] arguments = Stream.of(method.getParameterTypes())
+                .map(ForwardingSyncBackendTest::sample)
+                .toArray();
+        Object result = method.getReturnType() == void.class ? null : sample(method.getReturnType());
+        List<Method> calls = new ArrayList<>();
+        SyncBackend wrapped = proxy(SyncBackend.class, (self, called, received) -> {
+            calls.add(called);
+            assertThat(Objects.requireNonNullElse(received, new Object[0])).isEqualTo(arguments);
+            return result;
+        });
+
+        assertThat(method.invoke(new ForwardingSyncBackend(wrapped) {}, arguments))
+                .isSameAs(result);
+        assertThat(calls).containsExactly(method);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // tests the check
+    void rejectsNull() {
+        assertThatNullPointerException()
+                .isThrownBy(() -> new ForwardingSyncBackend(null) {})
+                .withMessage("backend");
+    }
+
+    /** The Kafka backend cannot extend the base class, because it must exist before it builds its Redis backend. */
+    @Test
+    void kafkaBackendForgetsNoMethod() {
+        assertThat(InheritedMethods.of(KafkaSyncBackend.class)).containsExactly("unwrap");
+    }
+
+    private static Object sample(Class<?> type) {
+        Object sample = SAMPLES.get(type);
+        return sample != null ? sample : proxy(type, (self, called, received) -> type.getName());
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(SyncBackend.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
