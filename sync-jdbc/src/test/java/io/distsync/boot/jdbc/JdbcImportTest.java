@@ -9,9 +9,12 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -67,16 +70,21 @@ class JdbcImportTest {
         }
     }
 
-    @Test
-    void connectionDetailsAreReadThroughTheBackendBean() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void connectionDetailsAreReadThroughTheBackendBean(boolean hasUrl) {
         store("public");
+        String[] closedPort = {
+            "--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + Ports.free() + "/unused",
+            "--sync.config.import-timeout=5s"
+        };
 
         try (ConfigurableApplicationContext context = application()
                 .initializers((GenericApplicationContext it) -> {
                     it.registerBean(JdbcConnectionDetails.class, () -> new JdbcConnectionsTest.Details(database.url()));
                     it.registerBean(String.class, () -> it.getEnvironment().getProperty("motto", "missing"));
                 })
-                .run()) {
+                .run(hasUrl ? closedPort : new String[0])) {
             assertThat(context.getBean(String.class)).isEqualTo("hello");
         }
     }

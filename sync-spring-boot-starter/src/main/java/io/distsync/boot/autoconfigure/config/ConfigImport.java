@@ -35,7 +35,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
 
-/** Chooses the snapshot with which the application starts. Only the starting thread changes its fields. */
+/**
+ * Chooses the snapshot with which the application starts. Only the starting thread changes its fields. The class is long
+ * because each phase of the start may revise the choice of the previous one.
+ */
 final class ConfigImport {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
@@ -58,6 +61,7 @@ final class ConfigImport {
     private ConfigSnapshot loaded;
     private @Nullable LogLevels logLevels;
     private @Nullable String skipReason;
+    private @Nullable ImportException loadFailure;
     private boolean unreachable;
     private boolean caughtUp;
 
@@ -143,16 +147,42 @@ final class ConfigImport {
 
     /**
      * Adds the newest documents that pass the early checks. The types that could validate them are not known yet. Before a
-     * restore, the documents come from its file.
+     * restore, the documents come from its file. A failure waits for {@link #failUnlessReadAgain}, because a bean such as a
+     * service connection may lead to another store than the properties.
      */
     void load() {
         EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
         Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
-        loaded = restore.filter(requested -> !startup.hasCompleteRestore())
-                .flatMap(pending -> pending.read(topic(), backend -> read(backend, MANDATORY_TIMEOUT, reader)))
-                .orElseGet(() -> read(defaultTimeout(), reader));
+        try {
+            loaded = restore.filter(requested -> !startup.hasCompleteRestore())
+                    .flatMap(pending -> pending.read(topic(), backend -> read(backend, MANDATORY_TIMEOUT, reader)))
+                    .orElseGet(() -> read(defaultTimeout(), reader));
+        } catch (ImportException e) {
+            if (startup.readsOffline()) {
+                throw e;
+            }
+            loadFailure = e;
+        }
         sources.install(LogLevels.without(loaded));
         earlyReads.start();
+    }
+
+    /** Throws the failure of {@link #load}, unless {@link #catchUp} will read through a bean. Creates no bean. */
+    void failUnlessReadAgain(ConfigurableListableBeanFactory beans) {
+        ImportException failure = loadFailure;
+        if (failure != null
+                && (beans.getBeanNamesForType(StartupValidator.class, true, false).length == 0
+                        || startup.readsStoreOf(beans))) {
+            loadFailure = null;
+            throw failure;
+        }
+    }
+
+    /** Adds the failure of {@link #load} to a failed start, which may have lacked a stored value. */
+    void explain(Throwable startFailure) {
+        if (loadFailure != null && !caughtUp) {
+            startFailure.addSuppressed(loadFailure);
+        }
     }
 
     /** Adds the stored log levels, which {@link #load} has withheld while Spring Boot initialized logging. */
@@ -189,7 +219,7 @@ final class ConfigImport {
             return beans.getBean(SyncService.class);
         }
         boolean isEmptyMember = startup.readsOffline() && !isStored(sources.installed());
-        return isEmptyMember || restore.isPresent() || !startup.readsStoreOf(beans)
+        return isEmptyMember || loadFailure != null || restore.isPresent() || !startup.readsStoreOf(beans)
                 ? beans.getBean(SyncBackend.class)
                 : null;
     }
@@ -213,6 +243,7 @@ final class ConfigImport {
                             ? read(service, reader)
                             : read((SyncBackend) store, timeoutOr(defaultTimeout()), reader));
             caughtUp = true;
+            unreachable = false;
             skipReason = null;
         } catch (SyncException e) {
             if (startup.readsOffline() && isOutage(e)) {

@@ -1,15 +1,16 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.codec.Codec;
 import java.util.List;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.context.event.GenericApplicationListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -52,15 +53,13 @@ final class ImportListener implements ApplicationListener<ApplicationEnvironment
         if (!SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             imported.load();
         }
-        event.getBootstrapContext()
-                .addCloseListener(closed ->
-                        register(imported, closed.getApplicationContext().getBeanFactory()));
+        event.getBootstrapContext().addCloseListener(closed -> register(imported, closed.getApplicationContext()));
     }
 
-    private static void register(ConfigImport imported, SingletonBeanRegistry beans) {
-        beans.registerSingleton(BEAN_NAME, imported);
-        if (imported.foundStoreUnreachable()) {
-            beans.registerSingleton(StoreOrigin.UNREACHABLE_BEAN, new Object());
-        }
+    private static void register(ConfigImport imported, ConfigurableApplicationContext context) {
+        context.addBeanFactoryPostProcessor(imported::failUnlessReadAgain);
+        context.addApplicationListener(GenericApplicationListener.forEventType(
+                ApplicationFailedEvent.class, failed -> imported.explain(failed.getException())));
+        context.getBeanFactory().registerSingleton(BEAN_NAME, imported);
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.boot.internal.StoreOrigin;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationException;
@@ -88,6 +89,9 @@ final class StartupValidator
         if (!started.get() && started.compareAndSet(false, true)) {
             imported.catchUp(beans, binder.obtain());
             imported.validate(binder.obtain());
+            if (imported.foundStoreUnreachable()) {
+                beans.registerSingleton(StoreOrigin.UNREACHABLE_BEAN, new Object());
+            }
         }
     }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -63,6 +64,15 @@ class RedisImportTest extends ConfigApplications {
 
         @Bean
         @ConditionalOnProperty(name = "pool.max-connections", havingValue = "55")
+        Object feature() {
+            return new Object();
+        }
+    }
+
+    static class WithExpression {
+
+        @Bean
+        @ConditionalOnExpression("${pool.max-connections} > 1")
         Object feature() {
             return new Object();
         }
@@ -120,6 +130,41 @@ class RedisImportTest extends ConfigApplications {
         App app = start(withDetailsBean(3), IMPORT);
 
         assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    /** The properties name a database that the server rejects at once, so the test waits for no timeout. */
+    @Test
+    @DisplayName("G10: a mandatory import needs only the store of the connection details")
+    void mandatoryImportUsesTheDetailsIfThePropertiesFail() {
+        start(on(server.port()), IMPORT).set("pool.max-connections=55");
+        String unusable = "--spring.data.redis.database=99";
+
+        assertThat(start(withDetailsBean(0), IMPORT, unusable).bean(Pool.class).maxConnections())
+                .isEqualTo(55);
+        assertThatThrownBy(() -> start(withDetailsBean(0).sources(WithCondition.class), IMPORT, unusable))
+                .hasStackTraceContaining("has read [pool.max-connections] before the import");
+    }
+
+    @Test
+    void mandatoryImportFailsIfTheDetailsFailToo() {
+        assertThatThrownBy(
+                        () -> start(withDetailsBean(99), IMPORT, IMPATIENT, "--spring.data.redis.port=" + Ports.free()))
+                .hasStackTraceContaining("Could not import the configuration");
+    }
+
+    @Test
+    void mandatoryImportFailsWithoutItsAutoConfiguration() {
+        String exclusion = "--spring.autoconfigure.exclude=" + SyncConfigAutoConfiguration.class.getName();
+
+        assertThatThrownBy(() -> start(
+                        withDetailsBean(0), IMPORT, IMPATIENT, exclusion, "--spring.data.redis.port=" + Ports.free()))
+                .isInstanceOf(ImportException.class);
+    }
+
+    @Test
+    void conditionThatLacksAStoredValueDoesNotHideTheFailedImport() {
+        assertThatThrownBy(() -> start(on(Ports.free()).sources(WithExpression.class), IMPORT, IMPATIENT))
+                .hasStackTraceContaining("Could not import the configuration");
     }
 
     @ParameterizedTest
