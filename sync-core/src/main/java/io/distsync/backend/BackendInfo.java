@@ -56,6 +56,32 @@ public record BackendInfo(
      */
     public static final String MAY_RESPOND = "mayRespond";
 
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares that no other process can use its store. A cron
+     * job then needs no explicit time zone. The value is {@code true}.
+     *
+     * @since 0.3.0
+     */
+    public static final String SINGLE_PROCESS = "singleProcess";
+
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares that its subscriptions become {@linkplain
+     * FeedState#STALE stale} even if the store has never responded. The starter then reports the same state for a subscription
+     * that waits for its check for an unfinished restore. The value is {@code true}.
+     *
+     * @since 0.3.0
+     */
+    public static final String STARTS_STALE = "startsStale";
+
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares that its settings let a failover lose
+     * acknowledged commits. The value names the remedy, such as "unless sync.redis.replicas is set". The health details of an
+     * application with an event store then contain a warning.
+     *
+     * @since 0.3.0
+     */
+    public static final String FAILOVER_LOSES = "failoverLoses";
+
     public BackendInfo {
         if (maxPayloadBytes < 1) {
             throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + maxPayloadBytes);

@@ -73,6 +73,8 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
                         Map.of(
                                 "durability",
                                 "none: memory of this process",
+                                BackendInfo.SINGLE_PROCESS,
+                                "true",
                                 BackendInfo.EVENT_CAPACITY,
                                 Long.toString(Runtime.getRuntime().maxMemory() / 4))),
                 scheduler);

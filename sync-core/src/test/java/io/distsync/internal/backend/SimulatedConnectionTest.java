@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
@@ -65,6 +66,11 @@ class SimulatedConnectionTest {
     void onlyKnownMethodsBypassTheDelay() {
         assertThat(InheritedMethods.of(SimulatedConnection.class))
                 .containsExactly("admin", "foresee", "readClock", "unwrap");
+    }
+
+    @Test
+    void localStoreStillDeclaresASingleProcess() {
+        assertThat(connection.info().details()).containsEntry(BackendInfo.SINGLE_PROCESS, "true");
     }
 
     @Test

@@ -178,6 +178,8 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
                 settings.name(),
                 BackendInfo.CLOCK_PAUSES,
                 "while no member leads",
+                BackendInfo.STARTS_STALE,
+                "true",
                 BackendInfo.QUOTA_BYTES,
                 String.valueOf(settings.quotaBytes()));
         return new BackendInfo(

@@ -10,6 +10,7 @@ import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -79,6 +80,7 @@ class RaftOutcomeTest {
                     .isInstanceOf(BackendUnavailableException.class);
             feed.awaitState(FeedState.STALE);
             eventually().until(() -> leader.info().unreachableSince() != null);
+            assertThat(leader.info().details()).containsEntry(BackendInfo.STARTS_STALE, "true");
             assertThat(leader.status().hasMajority()).isFalse();
             assertThat(leader.status().ready()).isTrue();
             assertThatThrownBy(() -> answer(leader.commit(refused))).isInstanceOf(BackendUnavailableException.class);

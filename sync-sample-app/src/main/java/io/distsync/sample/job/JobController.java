@@ -1,6 +1,7 @@
 package io.distsync.sample.job;
 
 import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
@@ -51,7 +52,7 @@ final class JobController {
     JobController(SyncJobs jobs, ReportJob report, SyncService sync) {
         this.jobs = jobs;
         this.report = report;
-        shared = !sync.status().backend().name().equals("local");
+        shared = !sync.status().backend().details().containsKey(BackendInfo.SINGLE_PROCESS);
     }
 
     @GetMapping

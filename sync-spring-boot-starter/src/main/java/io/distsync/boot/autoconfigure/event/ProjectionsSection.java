@@ -7,9 +7,10 @@ import io.distsync.event.ProjectionStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Shows the projections and event handlers in the {@code sync} endpoint, and reports their problems and those of event stores as degraded health. */
 final class ProjectionsSection implements StatusSection {
@@ -17,11 +18,11 @@ final class ProjectionsSection implements StatusSection {
     private static final double NEARLY_FULL = 0.9;
 
     private final List<EventStore<?>> stores;
-    private final @Nullable String durabilityWarning;
+    private final Supplier<Optional<String>> failoverLoses;
 
-    ProjectionsSection(List<EventStore<?>> stores, @Nullable String durabilityWarning) {
+    ProjectionsSection(List<EventStore<?>> stores, Supplier<Optional<String>> failoverLoses) {
         this.stores = stores;
-        this.durabilityWarning = durabilityWarning;
+        this.failoverLoses = failoverLoses;
     }
 
     Stream<EventConsumer> projections() {
@@ -50,9 +51,9 @@ final class ProjectionsSection implements StatusSection {
         if (!nearlyFull.isEmpty()) {
             details.put("nearlyFull", nearlyFull);
         }
-        if (durabilityWarning != null) {
-            details.put("warning", durabilityWarning);
-        }
+        failoverLoses
+                .get()
+                .ifPresent(condition -> details.put("warning", "A failover can lose acknowledged events " + condition));
         boolean healthy = nearlyFull.isEmpty()
                 && statuses.stream()
                         .allMatch(status -> status.problem() == null

@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.event;
 
+import io.distsync.backend.BackendInfo;
+import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
@@ -9,6 +11,7 @@ import io.distsync.event.EventStore;
 import io.distsync.event.ProjectionStatus;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -56,15 +59,20 @@ public final class SyncEventAutoConfiguration {
     @Bean
     @RegisterReflectionForBinding(ProjectionStatus.class)
     ProjectionsSection syncProjectionsSection(
-            List<EventStore<?>> stores, SyncProperties properties, ApplicationContext context) {
+            List<EventStore<?>> stores, ActiveService active, SyncProperties properties, ApplicationContext context) {
+        // A backend that was written for 0.2.0 may obey the settings of Redis without declaring the detail.
         boolean usesRedis = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader())
                 .usedSettings()
                 .contains("redis");
+        String undeclared =
+                usesRedis && properties.redis().replicas() == 0 ? "unless sync.redis.replicas is set" : null;
         return new ProjectionsSection(
                 stores,
-                usesRedis && properties.redis().replicas() == 0
-                        ? "A Redis failover can lose acknowledged events; set sync.redis.replicas"
-                        : null);
+                () -> Optional.ofNullable(active.service()
+                        .status()
+                        .backend()
+                        .details()
+                        .getOrDefault(BackendInfo.FAILOVER_LOSES, undeclared)));
     }
 
     @Configuration(proxyBeanMethods = false)

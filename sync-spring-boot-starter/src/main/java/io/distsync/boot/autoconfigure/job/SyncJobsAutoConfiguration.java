@@ -1,11 +1,13 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.admin.ResourceKind;
+import io.distsync.backend.BackendInfo;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.internal.BackendDetails;
 import io.distsync.boot.internal.JobsCustomizer;
 import io.distsync.boot.internal.ProcessName;
 import io.distsync.job.JobMetrics;
@@ -79,7 +81,7 @@ public final class SyncJobsAutoConfiguration {
             SyncJobsProperties properties,
             ActiveService active,
             CreatedJobs created) {
-        boolean clustered = !active.service().status().backend().name().equals("local");
+        boolean clustered = !BackendDetails.declares(active.service().status().backend(), BackendInfo.SINGLE_PROCESS);
         return new JobScanner(
                 beans, syncJobs, new JobAttributes.Defaults(properties, ZoneId.systemDefault(), clustered), created);
     }

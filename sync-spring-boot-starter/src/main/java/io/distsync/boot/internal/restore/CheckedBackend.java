@@ -13,6 +13,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.internal.BackendDetails;
 import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.Collection;
@@ -127,8 +128,7 @@ final class CheckedBackend extends ForwardingSyncBackend {
                 return;
             }
             check.enqueueForRetry(this::awaitCheck);
-            // Raft views are stale without a majority. Other modes resync until their first connection.
-            if (!stale && info().name().equals("raft")) {
+            if (!stale && BackendDetails.declares(info(), BackendInfo.STARTS_STALE)) {
                 stale = true;
                 listener.onState(FeedState.STALE);
             }

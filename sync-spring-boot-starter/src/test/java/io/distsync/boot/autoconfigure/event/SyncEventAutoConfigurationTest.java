@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncFlux;
+import io.distsync.boot.autoconfigure.DeclaringBackend;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
@@ -27,6 +29,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -172,6 +175,18 @@ class SyncEventAutoConfigurationTest {
                             .details())
                     .containsOnlyKeys("numbers/sum", "nearlyFull");
         });
+    }
+
+    @Test
+    void healthWarnsIfAnyBackendDeclaresLossesInAFailover() {
+        runner.withBean(
+                        SyncBackend.class,
+                        () -> new DeclaringBackend("other", Map.of(BackendInfo.FAILOVER_LOSES, "without a quorum")))
+                .run(context -> assertThat(context.getBean(ProjectionsSection.class)
+                                .health()
+                                .details()
+                                .get("warning"))
+                        .isEqualTo("A failover can lose acknowledged events without a quorum"));
     }
 
     @Test

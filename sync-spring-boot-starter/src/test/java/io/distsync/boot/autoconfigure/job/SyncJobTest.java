@@ -14,9 +14,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
+import io.distsync.backend.SyncBackend;
 import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.DeclaringBackend;
 import io.distsync.boot.autoconfigure.observation.JobContext;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobRun;
@@ -32,6 +34,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
@@ -91,6 +96,33 @@ class SyncJobTest {
                 .containsExactlyInAnyOrder(
                         Instant.parse("2030-01-02T01:30:00Z"), Instant.parse("2030-01-03T01:30:00Z"));
         assertThat(jobs(first).status().get(0).schedule()).isEqualTo("cron 0 30 2 * * * in Europe/Berlin");
+    }
+
+    static class WithoutZone {
+
+        @SyncJob(name = "job", cron = "0 30 2 * * *")
+        void run() {}
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, singleProcess, true", "other, unrelated, false", "local, unrelated, true"})
+    void cronNeedsNoZoneInASingleProcess(String name, String detail, boolean starts) {
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
+        try {
+            new ApplicationContextRunner()
+                    .withBean(SyncBackend.class, () -> new DeclaringBackend(name, Map.of(detail, "true")))
+                    .withUserConfiguration(WithoutZone.class, JobApplications.Starter.class)
+                    .run(context -> {
+                        if (starts) {
+                            assertThat(jobs(context).status().get(0).schedule()).endsWith("in Europe/Berlin");
+                        } else {
+                            assertThat(context).getFailure().hasStackTraceContaining("has no zone");
+                        }
+                    });
+        } finally {
+            TimeZone.setDefault(before);
+        }
     }
 
     @Test

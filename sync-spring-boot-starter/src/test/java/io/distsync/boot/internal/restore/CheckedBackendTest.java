@@ -1,0 +1,46 @@
+package io.distsync.boot.internal.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoMoreInteractions;
+
+import io.distsync.backend.ChangeListener;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Scope;
+import io.distsync.backend.SyncBackend;
+import io.distsync.boot.autoconfigure.DeclaringBackend;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.testsupport.api.InheritedMethods;
+import io.distsync.time.Scheduler;
+import io.distsync.version.Version;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CheckedBackendTest {
+
+    @Test
+    void onlyKnownMethodsBypassTheCheck() {
+        assertThat(InheritedMethods.of(CheckedBackend.class))
+                .containsExactly("admin", "close", "foresee", "openCacheStore", "readClock", "unwrap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, startsStale, 1", "other, unrelated, 0", "raft, unrelated, 1"})
+    void heldSubscriptionIsStaleIfTheBackendStartsStale(String name, String detail, int reports) {
+        RestoreCheck check = new RestoreCheck(
+                () -> CompletableFuture.failedFuture(new BackendUnavailableException("away")), mock(Scheduler.class));
+        ChangeListener listener = mock(ChangeListener.class);
+
+        try (SyncBackend backend = new CheckedBackend(new DeclaringBackend(name, Map.of(detail, "true")), check)) {
+            backend.follow("topic", Version.ABSENT, Scope.log(), listener).close();
+        }
+
+        verify(listener, times(reports)).onState(FeedState.STALE);
+        verifyNoMoreInteractions(listener);
+    }
+}
