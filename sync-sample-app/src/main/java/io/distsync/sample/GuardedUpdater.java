@@ -3,6 +3,7 @@ package io.distsync.sample;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
@@ -14,7 +15,7 @@ import org.springframework.stereotype.Component;
 final class GuardedUpdater {
 
     private static final Topic<Guarded> TOPIC = Topic.of(Guarded.class);
-    private static final String LOCK = LockDemo.LOCK; // also the name of the fence
+    private static final String LOCK = LockDemo.LOCK;
 
     /** Exceeds the time for which the page holds the lock, so that a write can wait for the release. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(12);
@@ -40,12 +41,13 @@ final class GuardedUpdater {
     }
 
     /**
-     * Writes with the given token, without acquiring the lock.
+     * Writes with the given token, without acquiring the lock. The token may come from an HTTP request, so this method builds
+     * the fence itself. An application whose writers all have their grant passes {@link LockGrant#fence()}.
      *
      * @throws io.distsync.error.StaleTokenException if a newer token has been used for a write
      */
     WriteResult write(FencingToken token) {
-        Versioned<Guarded> written = sync.fencedUpdate(TOPIC, LOCK, token.version(), state -> state.writtenBy(node));
+        Versioned<Guarded> written = sync.fencedUpdate(TOPIC, Fence.of(LOCK, token), state -> state.writtenBy(node));
         return new WriteResult(written.value(), written.version().revision(), token.toString());
     }
 
