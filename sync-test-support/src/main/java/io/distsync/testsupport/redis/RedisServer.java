@@ -199,7 +199,7 @@ public final class RedisServer implements AutoCloseable {
         long end = System.nanoTime() + START_WITHIN.toNanos();
         while (true) {
             if (!started.isAlive()) {
-                throw new IllegalStateException("redis-server ended with " + started.exitValue() + "; see " + log());
+                throw new IllegalStateException("redis-server ended with " + started.exitValue() + ":\n" + output());
             }
             try (RespClient client = new RespClient(port)) {
                 if ("PONG".equals(client.call("PING"))
@@ -209,7 +209,7 @@ public final class RedisServer implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (System.nanoTime() - end > 0) {
-                    throw new UncheckedIOException("redis-server is not ready; see " + log(), e);
+                    throw new UncheckedIOException("redis-server is not ready:\n" + output(), e);
                 }
             }
             LockSupport.parkNanos(POLL_NANOS);
@@ -269,6 +269,15 @@ public final class RedisServer implements AutoCloseable {
             LockSupport.parkNanos(POLL_NANOS);
         }
         throw new IllegalStateException(this + " did not reply with '" + wanted + "'; the last reply was: " + reply);
+    }
+
+    /** Returns the log for a message, because the file does not outlive the JVM. */
+    private String output() {
+        try {
+            return Files.readString(log().toPath());
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     private File log() {
