@@ -626,7 +626,56 @@
       </build>
     </profile>
     <profile>
-      <!-- For the first command of the README: runs the sample without tests and checks. -->
+      <!-- `mvn -Pcluster` compiles the library, and the sample's profile of this name then runs three nodes. -->
+      <id>cluster</id>
+      <properties>
+        <mode>redis</mode>
+        <port>8080</port>
+      </properties>
+      <build>
+        <defaultGoal>process-classes</defaultGoal>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>convergence</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>cluster-options</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <inherited>false</inherited>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>mode</property>
+                      <regex>(?i)redis|kafka|jdbc|postgres|postgresql|raft|local</regex>
+                      <regexMessage>-Dmode must be redis, kafka, jdbc (or postgres, postgresql), raft or local, but is '${mode}'.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Even a skipped execution would download the dependencies of the benchmarks. -->
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs one node of the sample without tests and checks. -->
       <id>sample</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>

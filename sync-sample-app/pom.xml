@@ -207,5 +207,35 @@
         <spring-boot.run.main-class>io.distsync.sample.PostgresSampleApplication</spring-boot.run.main-class>
       </properties>
     </profile>
+    <profile>
+      <!-- Runs three nodes. The launcher is a test class, which keeps its servers and controls out of the jar. The goal compiles
+           the tests of this module only. -->
+      <id>cluster</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>cluster</id>
+                <goals>
+                  <goal>test-run</goal>
+                </goals>
+                <phase>process-classes</phase>
+                <configuration>
+                  <mainClass>io.distsync.cluster.ClusterMain</mainClass>
+                  <jvmArguments>-Xmx128m -XX:+UseSerialGC</jvmArguments>
+                  <systemPropertyVariables>
+                    <cluster.mode>${mode}</cluster.mode>
+                    <cluster.port>${port}</cluster.port>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -21,6 +21,7 @@
     <!-- The bundled servers. Their major versions are those of PostgresVersion. -->
     <postgres.oldest.version>14.20.0</postgres.oldest.version>
     <postgres.newest.version>18.1.0</postgres.newest.version>
+    <postgres.phase>generate-test-resources</postgres.phase>
     <postgres.skip>${maven.test.skip}</postgres.skip>
     <postgres.system>linux</postgres.system>
     <postgres.processor>amd64</postgres.processor>
@@ -99,7 +100,7 @@
         <executions>
           <execution>
             <id>newest-postgres</id>
-            <phase>generate-test-resources</phase>
+            <phase>${postgres.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -142,6 +143,13 @@
       <id>postgres</id>
       <properties>
         <postgres.skip>false</postgres.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- `mvn -Pcluster` ends before the phases of the tests. -->
+      <id>cluster</id>
+      <properties>
+        <postgres.phase>generate-resources</postgres.phase>
       </properties>
     </profile>
     <profile>

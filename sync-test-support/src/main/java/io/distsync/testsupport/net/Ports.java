@@ -64,7 +64,8 @@ public final class Ports {
         }
     }
 
-    private static boolean isFree(int port) {
+    /** Returns whether a server could bind the port now. */
+    public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
