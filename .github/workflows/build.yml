@@ -1,0 +1,57 @@
+name: Build
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      full:
+        description: Run every test, as the nightly build does
+        type: boolean
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    # Ubuntu has Chromium only as a snap. The init process reaps the servers that the tests kill.
+    container:
+      image: debian:12
+      options: --init --shm-size=1g
+    timeout-minutes: 240
+    env:
+      LANG: C.UTF-8
+      FULL: ${{ github.event_name == 'schedule' || inputs.full }}
+    steps:
+      - name: Install the JDK and Maven
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git jq maven openjdk-17-jdk-headless procps
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('pom.xml', '*/pom.xml') }}
+          restore-keys: maven-
+      - name: Run the linters and the tests
+        if: env.FULL != 'true'
+        timeout-minutes: 90
+        run: .ci/run
+      - name: Run mvn verify -Pfull
+        if: env.FULL == 'true'
+        run: .ci/run full
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports
+          path: "*/target/*-reports"
