@@ -202,7 +202,7 @@ public final class Processes implements AutoCloseable {
                 .as("process %s is alive before signal %s", pid, name)
                 .isTrue();
         try {
-            int exit = new ProcessBuilder("kill", "-" + name, String.valueOf(pid))
+            int exit = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
                     .start()
                     .waitFor();
             assertThat(exit).as("exit code of kill -%s", name).isZero();
