@@ -361,9 +361,8 @@ public final class Nodes implements AutoCloseable {
     }
 
     static List<String> serviceThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
+        return NothingLeftBehind.libraryThreads().stream()
                 .map(Thread::getName)
-                .filter(name -> name.startsWith("distsync-"))
                 .filter(name -> !name.startsWith("distsync-raft")) // the members are the store and outlive a test
                 .toList();
     }

@@ -56,10 +56,13 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
     public void afterEach(ExtensionContext context) {
         ThreadsBefore before = context.getStore(NAMESPACE)
                 .getOrDefault(Thread.class, ThreadsBefore.class, new ThreadsBefore(Set.of()));
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
-            assertThat(open).as("subscriptions left open").isEmpty();
-            assertThat(startedSince(before)).as("leaked threads").isEmpty();
-        });
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .untilAsserted(() -> {
+                    assertThat(open).as("subscriptions left open").isEmpty();
+                    assertThat(startedSince(before)).as("leaked threads").isEmpty();
+                });
     }
 
     private static List<String> startedSince(ThreadsBefore before) {
@@ -69,8 +72,19 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
                 .toList();
     }
 
-    private static Set<Thread> libraryThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
+    /** Avoids {@link Thread#getAllStackTraces}, which pauses the JVM and walks every stack. */
+    static Set<Thread> libraryThreads() {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+            root = root.getParent();
+        }
+        Thread[] threads;
+        int count;
+        do {
+            threads = new Thread[2 * root.activeCount() + 1];
+            count = root.enumerate(threads);
+        } while (count == threads.length);
+        return Arrays.stream(threads, 0, count)
                 .filter(thread -> thread.isAlive() && thread.getName().startsWith(THREAD_PREFIX))
                 .collect(Collectors.toSet());
     }

@@ -10,14 +10,16 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.WithoutSuites;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the test kit on one Redis server and one broker. The suites that restart a server start their own. */
+/** Runs the test kit on one Redis server and one broker, beside {@link KafkaBackendConformanceTest} in another JVM. */
 @ServerTest
+@WithoutSuites(SyncTestKit.Backend.class)
 class KafkaConformanceTest extends SyncTestKit {
 
     @RegisterExtension
@@ -26,27 +28,6 @@ class KafkaConformanceTest extends SyncTestKit {
     @Override
     protected BackendFixture backendFixture() {
         return STORE.get().fixture();
-    }
-
-    @Nested
-    class Backend extends SyncTestKit.Backend {
-
-        private static KafkaStore store;
-
-        @BeforeAll
-        static void start() {
-            store = new KafkaStore(Durability.ALWAYS);
-        }
-
-        @AfterAll
-        static void stop() {
-            store.close();
-        }
-
-        @Override
-        protected BackendFixture fixture() {
-            return store.fixture();
-        }
     }
 
     @Nested

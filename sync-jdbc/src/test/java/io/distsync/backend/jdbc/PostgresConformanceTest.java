@@ -4,13 +4,16 @@ import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Runs the test kit on the PostgreSQL of the build. Each case opens new sessions, which must compile the functions again. The
- * default build therefore leaves the larger recipes to the other backends.
+ * Runs the test kit on the PostgreSQL of the build, beside {@link PostgresBackendConformanceTest} in another JVM.
+ * Each case opens new sessions, which must compile the functions again. The default build therefore
+ * leaves the larger recipes to {@code .ci/run}.
  */
 @ServerTest
+@WithoutSuites(SyncTestKit.Backend.class)
 class PostgresConformanceTest extends PostgresKit {
 
     @Override

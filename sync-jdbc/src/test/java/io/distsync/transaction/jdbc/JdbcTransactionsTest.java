@@ -138,7 +138,7 @@ class JdbcTransactionsTest extends JoinedFinishContract {
                 return tx;
             });
 
-            assertThat(replica.entries()).containsOnlyKeys("first", "second");
+            assertThat(immediately(replica::entries)).containsOnlyKeys("first", "second");
         }
     }
 

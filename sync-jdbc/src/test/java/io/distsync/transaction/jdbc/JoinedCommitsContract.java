@@ -45,6 +45,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +118,16 @@ abstract class JoinedCommitsContract {
                 return () -> {};
             }
         });
+    }
+
+    /** Reads a view that never loads. An interrupted thread does not wait for the load. */
+    static <T> T immediately(Supplier<T> read) {
+        Thread.currentThread().interrupt();
+        try {
+            return read.get();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
     }
 
     static final class Tally {
@@ -232,13 +243,13 @@ abstract class JoinedCommitsContract {
                 tx.send(unwatched, 2);
             });
 
-            assertThat(view.get()).isEqualTo(7);
-            assertThat(replica.entries()).containsOnlyKeys("", "a");
+            assertThat(immediately(view::get)).isEqualTo(7);
+            assertThat(immediately(replica::entries)).containsOnlyKeys("", "a");
             try (DistributedSync<Integer> later = deaf.sync(unwatched)) {
-                assertThat(later.get()).isEqualTo(2);
+                assertThat(immediately(later::get)).isEqualTo(2);
             }
             deaf.delete(unwatched);
-            assertThat(deaf.sync(unwatched).versioned().present()).isFalse();
+            assertThat(immediately(deaf.sync(unwatched)::versioned).present()).isFalse();
         }
     }
 
