@@ -92,7 +92,7 @@ final class CacheScripts {
 
     private <R> CompletionStage<R> call(Script script, ScriptOutputType type, byte[][] keys, byte[][] arguments) {
         return commands.<R>evalsha(script.digest(), type, keys, arguments)
-                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RedisNoScriptException
+                .exceptionallyCompose(failure -> failure instanceof RedisNoScriptException
                         ? commands.<R>eval(script.text(), type, keys, arguments)
                         : CompletableFuture.<R>failedFuture(failure));
     }

@@ -19,9 +19,6 @@ import java.util.stream.IntStream;
  */
 final class EpochFloors {
 
-    /** The scripts count exactly up to 2^53, and later epochs need room below that. */
-    private static final long MAX_EPOCH = 1L << 52;
-
     /** The number of scripts in flight. Commits wait behind them on the same connection. */
     private static final int BATCH = 128;
 
@@ -33,13 +30,6 @@ final class EpochFloors {
         this.topology = topology;
         this.names = names;
         this.scan = scan;
-    }
-
-    static void checkEpoch(long epoch) {
-        if (epoch < 0 || epoch > MAX_EPOCH) {
-            throw new IllegalArgumentException(
-                    "an epoch in Redis must be from 0 to " + MAX_EPOCH + ", but is " + epoch);
-        }
     }
 
     CompletionStage<Void> raise(long minimum) {

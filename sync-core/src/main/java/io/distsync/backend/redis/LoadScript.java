@@ -25,7 +25,7 @@ final class LoadScript {
 
     static byte[][] arguments(TopicPart part, int maxPayloadBytes) {
         checkSize(part, maxPayloadBytes);
-        EpochFloors.checkEpoch(part.head().epoch());
+        ScriptArguments.checkEpoch(part.head().epoch());
         List<byte[]> arguments = new ArrayList<>(List.of(
                 ascii(part.topic()),
                 ascii(part.index()),

@@ -190,7 +190,7 @@ final class RedisCacheStore implements CacheStore {
         if (closed.compareAndSet(false, true)) {
             CacheFeed started = feed;
             if (started != null) {
-                RedisSyncBackend.awaitBriefly(started.close());
+                Stages.awaitBriefly(started.close());
             }
             onClose.accept(this);
         }

@@ -110,7 +110,7 @@ final class RedisStoreAdmin implements StoreAdmin {
 
     @Override
     public CompletionStage<Void> raiseEpoch(long minimum) {
-        EpochFloors.checkEpoch(minimum);
+        ScriptArguments.checkEpoch(minimum);
         return floors.raise(minimum);
     }
 

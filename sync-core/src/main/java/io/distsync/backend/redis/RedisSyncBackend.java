@@ -32,16 +32,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A backend that stores topics in Redis. One script checks, writes, logs and publishes each commit atomically. Backends
@@ -67,8 +62,6 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
      * messages to followers. One scheduler thread connects, sends heartbeats, sweeps, verifies heads and runs the
      * timers of followers. Only close() blocks.
      */
-
-    private static final Logger log = LoggerFactory.getLogger(RedisSyncBackend.class);
 
     private static final long EVENT_CAPACITY = 1L << 30;
 
@@ -325,19 +318,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         feeds.close();
         CompletableFuture<Void> closing = topology.close();
         scheduler.close();
-        awaitBriefly(closing);
+        Stages.awaitBriefly(closing);
         closeClient.run();
-    }
-
-    /** Waits up to a second for the connections to close. The driver closes the rest at shutdown, but logs warnings. */
-    static void awaitBriefly(CompletableFuture<Void> closing) {
-        try {
-            closing.get(1, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            log.debug("Connections did not close in time", e);
-        }
     }
 
     /** A builder for a {@link RedisSyncBackend}. */
@@ -502,7 +484,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
             Scheduler timers = Scheduler.givenOrThreaded(scheduler, "distsync-redis-caches");
             Topology servers = topology(this, driver, settings, timers, new Server.Listener() {}, () -> {});
             Consumer<CacheStore> disconnect = store -> {
-                awaitBriefly(servers.close());
+                Stages.awaitBriefly(servers.close());
                 timers.close();
                 closeClient.run();
             };

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of a listing of topics. It contains no state of a node, so any node can continue the listing.
  *
- * @param layout the {@linkplain Primaries#layout() layout} for which {@code primary} is valid
+ * @param layout the layout of the primaries for which {@code primary} is valid
  * @param primary the index of the server that is being scanned
  * @param position the position on that server, as {@code common.lua} defines it
  */
@@ -44,11 +44,8 @@ record ScanCursor(String layout, int primary, String position) {
     }
 
     /** Returns this cursor if it is valid for the primaries. Otherwise the listing starts again. */
-    ScanCursor on(Primaries primaries) {
-        return layout.equals(primaries.layout())
-                        && primary < primaries.servers().size()
-                ? this
-                : new ScanCursor(primaries.layout(), 0, BOUNDARY);
+    ScanCursor on(String currentLayout, int primaries) {
+        return layout.equals(currentLayout) && primary < primaries ? this : new ScanCursor(currentLayout, 0, BOUNDARY);
     }
 
     /** Returns the cursor after a step that has ended at the given position. */

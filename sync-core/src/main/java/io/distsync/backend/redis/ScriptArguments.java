@@ -23,6 +23,9 @@ import java.util.zip.CRC32C;
 /** Encodes script arguments. The header comment of each script describes their order. */
 final class ScriptArguments {
 
+    /** The scripts count exactly up to 2^53, and later epochs need room below that. */
+    private static final long MAX_EPOCH = 1L << 52;
+
     private static final byte[] ZERO = {'0'};
     private static final byte[] ONE = {'1'};
     private static final byte[] EMPTY = {};
@@ -350,5 +353,12 @@ final class ScriptArguments {
 
     private byte[][] toArray() {
         return list.toArray(byte[][]::new);
+    }
+
+    static void checkEpoch(long epoch) {
+        if (epoch < 0 || epoch > MAX_EPOCH) {
+            throw new IllegalArgumentException(
+                    "an epoch in Redis must be from 0 to " + MAX_EPOCH + ", but is " + epoch);
+        }
     }
 }

@@ -4,10 +4,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Combines concurrent requests. */
+/** Combines and awaits concurrent requests. */
 final class Stages {
+
+    private static final Logger log = LoggerFactory.getLogger(Stages.class);
 
     private Stages() {}
 
@@ -19,5 +26,16 @@ final class Stages {
                 .toList();
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .thenApply(done -> sent.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Waits up to a second for the connections to close. The driver closes the rest at shutdown, but logs warnings. */
+    static void awaitBriefly(CompletableFuture<Void> closing) {
+        try {
+            closing.get(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("Connections did not close in time", e);
+        }
     }
 }

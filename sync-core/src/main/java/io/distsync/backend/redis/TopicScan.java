@@ -68,7 +68,8 @@ final class TopicScan {
             return completedFuture(new TopicListing(List.of(), null));
         }
         return Primaries.read(topology, names)
-                .thenCompose(primaries -> new PageScan(primaries, filter, limit, selected).from(from.on(primaries)))
+                .thenCompose(primaries -> new PageScan(primaries, filter, limit, selected)
+                        .from(from.on(primaries.layout(), primaries.servers().size())))
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(Failures.ofQuery("the listing of topics", failure)));
     }
