@@ -22,10 +22,10 @@ final class Addition {
     /** Adds the events if the stream meets the expectation. */
     boolean tryAdd(Append append) {
         Tail basis = append.basis();
-        expectsVersion |= append.expected().isExact();
+        expectsVersion |= append.precondition().exact();
         // A failover can lose the last events of a stream, and other events can then receive the same numbers. The
         // expected version would still match, so a command also requires the very tail on which it has decided.
-        if (!append.expected().matches(version()) || (basis != null && !basis.equals(tail))) {
+        if (!append.precondition().matches(version()) || (basis != null && !basis.equals(tail))) {
             return false;
         }
         for (byte[] event : append.events()) {

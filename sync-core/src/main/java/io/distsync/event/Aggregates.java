@@ -286,7 +286,8 @@ public final class Aggregates<S, C, E> {
         PendingAppend pending = log.submitOfCommand(
                 events,
                 metadata,
-                encoded -> new Append(stream, expected, encoded, List.of(), receiptKey, loaded.tail()));
+                encoded -> new Append(
+                        stream, expected, expected.precondition(), encoded, List.of(), receiptKey, loaded.tail()));
         try {
             AppendResult appended = log.await(pending);
             Aggregate<S> after = new Aggregate<>(state, appended.version(), appended.position());

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An encoded append.
  *
+ * @param expected the expectation of the caller, which a failure reports
+ * @param precondition the checks of that expectation
  * @param ids the event ids if the application has chosen them, and otherwise empty
  * @param receiptKey the key that recognises a repetition, if the expectation cannot
  * @param basis the tail on which a command has decided, or {@code null} for a plain append
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 record Append(
         String stream,
         Expected expected,
+        Precondition precondition,
         List<byte[]> events,
         List<String> ids,
         @Nullable String receiptKey,
@@ -24,7 +27,7 @@ record Append(
 
     @Nullable
     Fence fence() {
-        return expected.fence();
+        return precondition.fence();
     }
 
     /** Returns an upper bound for the payload bytes that this append adds to a commit. */

@@ -169,7 +169,7 @@ final class Appender {
             Tail guess = each.takeGuess();
             if (guess != null && known < guess.number()) {
                 tails.assume(each.stream(), guess);
-            } else if (known < each.append().expected().minimum()) {
+            } else if (known < each.append().precondition().minimum()) {
                 var unused = reads.computeIfAbsent(
                         each.stream(), stream -> topic.map().readAsync(Tail.selection(stream)));
             }
@@ -291,7 +291,7 @@ final class Appender {
     private void refuse(PendingAppend pending, long actualVersion) {
         Expected expected = pending.append().expected();
         WrongVersionException failure = new WrongVersionException(pending.stream(), expected, actualVersion);
-        if (expected.minimum() < actualVersion) {
+        if (pending.append().precondition().minimum() < actualVersion) {
             failUnlessRepeated(pending, failure);
         } else {
             pending.fail(failure);
@@ -309,7 +309,7 @@ final class Appender {
     /** Reads the events at the numbers that an earlier call of the same append would have used. */
     private List<StoredEvent> readEarlierEvents(Append append) {
         Receipt numbers = append.receiptKey() == null
-                ? new Receipt(append.expected().minimum() + 1, append.ids().size())
+                ? new Receipt(append.precondition().minimum() + 1, append.ids().size())
                 : Receipt.find(topic.map(), append.receiptKey());
         return numbers == null ? List.of() : numbers.read(topic.map(), append.stream());
     }

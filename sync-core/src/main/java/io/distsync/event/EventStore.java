@@ -154,7 +154,9 @@ public final class EventStore<E> implements AutoCloseable {
     private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {
         ArgumentChecks.stream(stream);
         Objects.requireNonNull(expected, "expected");
-        return log.submit(events, encoded -> new Append(stream, expected, encoded, List.of(), null, null));
+        return log.submit(
+                events,
+                encoded -> new Append(stream, expected, expected.precondition(), encoded, List.of(), null, null));
     }
 
     private PendingAppend submitOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
@@ -168,10 +170,10 @@ public final class EventStore<E> implements AutoCloseable {
             }
         }
         return log.submitWithIds(events, encoded -> {
-            String receiptKey = expected.isExact()
+            String receiptKey = expected.precondition().exact()
                     ? null
                     : Keys.appendReceipt(stream, events.get(0).id());
-            return new Append(stream, expected, encoded, List.copyOf(ids), receiptKey, null);
+            return new Append(stream, expected, expected.precondition(), encoded, List.copyOf(ids), receiptKey, null);
         });
     }
 

@@ -59,25 +59,8 @@ public final class Expected {
         return new Expected(minimum, exact, Fencing.combine(fence, value));
     }
 
-    @Nullable
-    Fence fence() {
-        return fence;
-    }
-
-    boolean isAbsent() {
-        return exact && minimum == 0;
-    }
-
-    boolean matches(long version) {
-        return exact ? version == minimum : version >= minimum;
-    }
-
-    boolean isExact() {
-        return exact;
-    }
-
-    long minimum() {
-        return minimum;
+    Precondition precondition() {
+        return new Precondition(minimum, exact, fence);
     }
 
     @Override

@@ -48,7 +48,7 @@ final class PendingAppend {
             return null;
         }
         guessed = true;
-        return append.expected().isAbsent() ? Tail.EMPTY : append.basis();
+        return append.precondition().isAbsent() ? Tail.EMPTY : append.basis();
     }
 
     boolean isOverdue(long nowNanos) {

@@ -26,14 +26,15 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
         do {
             List<Slice> newest = reader().backwards(Long.MAX_VALUE, 1).slices();
             long version = newest.isEmpty() ? 0 : newest.get(0).entry().number();
-            if (!expected.matches(version)) {
+            if (!expected.precondition().matches(version)) {
                 throw new WrongVersionException(stream, expected, version);
             }
             if (version == 0) {
                 return false;
             }
             Deletion earlier = Deletion.read(topic.map(), stream);
-            if (earlier.number() == version || tryMark(newest.get(0), earlier, expected.fence())) {
+            if (earlier.number() == version
+                    || tryMark(newest.get(0), earlier, expected.precondition().fence())) {
                 finish(version);
                 return earlier.number() < version;
             }

@@ -241,7 +241,8 @@ abstract class EventAppendConformance extends EventTestBase {
             assertThat(second.store.appendOnce("a", expected, events)).isEqualTo(result);
             assertThat(first.store.appendOnce("a", expected, events)).isEqualTo(result);
             assertThatThrownBy(() -> first.store.appendOnce("a", expected, withIds(expected + " 1", "other")))
-                    .isInstanceOf(expected.isExact() ? WrongVersionException.class : RejectedException.class);
+                    .isInstanceOf(
+                            expected.precondition().exact() ? WrongVersionException.class : RejectedException.class);
         }
         assertThat(first.all()).hasSize(12);
     }

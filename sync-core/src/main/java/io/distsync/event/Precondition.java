@@ -1,0 +1,21 @@
+package io.distsync.event;
+
+import io.distsync.lease.Fence;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of an {@code Expected}.
+ *
+ * @param minimum the lowest version of the stream that passes
+ * @param exact whether higher versions fail
+ */
+record Precondition(long minimum, boolean exact, @Nullable Fence fence) {
+
+    boolean isAbsent() {
+        return exact && minimum == 0;
+    }
+
+    boolean matches(long version) {
+        return exact ? version == minimum : version >= minimum;
+    }
+}
