@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.DirectoryTakenException.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,6 +23,9 @@ final class MemberDirectory implements AutoCloseable {
     static final String RATIS = "ratis";
     static final String LOG = RaftStorageDirectory.CURRENT_DIR_NAME;
     static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
+
+    /** The largest step in which Ratis extends a log segment. */
+    static final int PREALLOCATED_BYTES = 1 << 20;
 
     private static final String IDENTITY = "identity";
     private static final String REMEDY =
@@ -111,9 +114,9 @@ final class MemberDirectory implements AutoCloseable {
         }
     }
 
-    private static RaftStartupException locked(Path path) {
-        return new RaftStartupException(
-                Reason.DIRECTORY_LOCKED, "another member uses the directory " + path + "; each member needs its own");
+    private static DirectoryTakenException locked(Path path) {
+        return new DirectoryTakenException(
+                Owner.RUNNING_MEMBER, "another member uses the directory " + path + "; each member needs its own");
     }
 
     private void load(Settings settings) throws IOException {
@@ -134,14 +137,14 @@ final class MemberDirectory implements AutoCloseable {
 
     private void checkOwner(Identity stored, Settings settings) {
         if (!stored.clusterName().equals(settings.cluster())) {
-            throw new RaftStartupException(
-                    Reason.OTHER_CLUSTER,
+            throw new DirectoryTakenException(
+                    Owner.OTHER_CLUSTER,
                     "the directory " + path + " belongs to cluster '" + stored.clusterName() + "', not to '"
                             + settings.cluster() + "'");
         }
         if (!stored.self().name().equals(settings.name())) {
-            throw new RaftStartupException(
-                    Reason.OTHER_MEMBER,
+            throw new DirectoryTakenException(
+                    Owner.OTHER_MEMBER,
                     "the directory " + path + " belongs to member '"
                             + stored.self().name() + "', not to '" + settings.name() + "'");
         }
@@ -173,7 +176,7 @@ final class MemberDirectory implements AutoCloseable {
         }
         Path probe = path.resolve("probe.tmp");
         try {
-            Files.write(probe, new byte[RatisProperties.PREALLOCATED_BYTES]);
+            Files.write(probe, new byte[PREALLOCATED_BYTES]);
         } finally {
             Files.deleteIfExists(probe);
         }

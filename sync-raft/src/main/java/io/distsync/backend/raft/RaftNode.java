@@ -50,7 +50,7 @@ final class RaftNode implements AutoCloseable {
         Transport transport = new Transport(settings);
         RaftNode node = null;
         try {
-            node = new RaftNode(settings, transport, MemberDirectory.open(settings));
+            node = new RaftNode(settings, transport, openDirectory(settings));
             node.supervisor.start();
             node.store.start();
             node.awaitReadyIfAlone();
@@ -65,6 +65,19 @@ final class RaftNode implements AutoCloseable {
                             Reason.DIRECTORY_UNUSABLE,
                             "cannot use the directory " + settings.directory() + ": " + Throwables.getRootCause(e),
                             e);
+        }
+    }
+
+    private static MemberDirectory openDirectory(Settings settings) throws IOException {
+        try {
+            return MemberDirectory.open(settings);
+        } catch (DirectoryTakenException taken) {
+            Reason reason = switch (taken.owner()) {
+                case RUNNING_MEMBER -> Reason.DIRECTORY_LOCKED;
+                case OTHER_CLUSTER -> Reason.OTHER_CLUSTER;
+                case OTHER_MEMBER -> Reason.OTHER_MEMBER;
+            };
+            throw new RaftStartupException(reason, String.valueOf(taken.getMessage()));
         }
     }
 

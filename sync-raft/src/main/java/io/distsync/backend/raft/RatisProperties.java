@@ -17,8 +17,6 @@ import org.apache.ratis.util.TimeDuration;
 /** Translates the {@link Settings} into the configuration of Ratis. */
 final class RatisProperties {
 
-    static final int PREALLOCATED_BYTES = 1 << 20;
-
     private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
 
     private RatisProperties() {}
@@ -71,7 +69,8 @@ final class RatisProperties {
         // Ratis purges whole segments, so several of them must fit between two snapshots.
         long segmentBytes = Math.min(settings.snapshotThresholdBytes() / 4, 8 << 20);
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
-        Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
+        Log.setPreallocatedSize(
+                properties, SizeInBytes.valueOf(Math.min(segmentBytes, MemberDirectory.PREALLOCATED_BYTES)));
         Log.setSegmentCacheNumMax(properties, 2);
         // By default, a follower appends through the common pool, which the application can exhaust. It also
         // acknowledges a batch without storing it if a pending batch starts at the same index.

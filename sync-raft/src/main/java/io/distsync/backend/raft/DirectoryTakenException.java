@@ -1,0 +1,24 @@
+package io.distsync.backend.raft;
+
+/** Thrown when a member cannot open its directory, because the directory has another owner. */
+final class DirectoryTakenException extends IllegalStateException {
+
+    private static final long serialVersionUID = 1L;
+
+    enum Owner {
+        RUNNING_MEMBER,
+        OTHER_CLUSTER,
+        OTHER_MEMBER
+    }
+
+    private final Owner owner;
+
+    DirectoryTakenException(Owner owner, String message) {
+        super(message);
+        this.owner = owner;
+    }
+
+    Owner owner() {
+        return owner;
+    }
+}
