@@ -6,6 +6,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
+import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;

@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;

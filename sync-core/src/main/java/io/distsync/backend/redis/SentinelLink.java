@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.SentinelReport.Phase;
+import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.message.Text;

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;

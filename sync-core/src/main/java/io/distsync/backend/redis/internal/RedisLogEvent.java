@@ -1,10 +1,10 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal;
 
 import io.distsync.logging.DocumentedLogEvent;
 import org.slf4j.event.Level;
 
 /** The events that the Redis backend logs. */
-enum RedisLogEvent implements DocumentedLogEvent {
+public enum RedisLogEvent implements DocumentedLogEvent {
     STORE_CONNECTED("sync.store.connected", Level.INFO, "the connection to Redis is ready"),
     STORE_REPLACED(
             "sync.store.replaced",
