@@ -158,7 +158,7 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.concurrent.TransactionWatch$Provided java.util.ServiceLoader.findFirst",
                         "io.distsync.internal.concurrent.TransactionWatch$Provided java.util.ServiceLoader.load",
                         // The scripts.
-                        "io.distsync.backend.redis.Scripts java.lang.Class.getResourceAsStream");
+                        "io.distsync.backend.redis.internal.script.Scripts java.lang.Class.getResourceAsStream");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.distsync.backend.redis;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.script.CacheScripts;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.time.Scheduler;

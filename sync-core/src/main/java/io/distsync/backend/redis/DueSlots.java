@@ -4,6 +4,8 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.lettuce.core.cluster.SlotHash;

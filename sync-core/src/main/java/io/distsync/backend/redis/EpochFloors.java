@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.TopicFilter;
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.ScanCursor;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.error.OutcomeUnknownException;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.List;

@@ -4,7 +4,10 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.distsync.backend.Lease;
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Replies;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,8 +1,12 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.script.LogEntries;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Replies;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;

@@ -1,5 +1,8 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Sha1;
 import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.redis.internal.script.CacheScripts;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Replies;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.error.OutcomeUnknownException;
 import io.lettuce.core.RedisNoScriptException;
 import java.util.List;

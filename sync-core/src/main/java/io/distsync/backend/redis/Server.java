@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.CacheScripts;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.time.Scheduler;

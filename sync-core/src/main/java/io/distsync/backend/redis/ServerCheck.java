@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.error.RejectedException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
-import io.distsync.backend.redis.Scripts.Script;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.ScriptOutputType;

@@ -1,7 +1,8 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
-import io.distsync.backend.redis.Scripts.Script;
+import io.distsync.backend.redis.internal.script.Scripts;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulConnection;

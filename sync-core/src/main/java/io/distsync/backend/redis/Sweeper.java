@@ -1,7 +1,10 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Replies;
+import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;

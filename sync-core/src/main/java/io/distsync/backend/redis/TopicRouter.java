@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,12 +1,15 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static io.distsync.backend.redis.internal.script.ScriptArguments.ascii;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.AdminReplies;
+import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.ScanCursor;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.version.Limits;
 import io.lettuce.core.KeyValue;
 import java.util.LinkedHashSet;

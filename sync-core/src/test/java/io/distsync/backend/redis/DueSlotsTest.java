@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.redis.internal.script.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;

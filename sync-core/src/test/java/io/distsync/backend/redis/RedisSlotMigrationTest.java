@@ -21,6 +21,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;

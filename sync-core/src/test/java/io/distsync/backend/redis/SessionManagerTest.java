@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;

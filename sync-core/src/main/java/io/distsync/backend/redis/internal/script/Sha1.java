@@ -1,14 +1,14 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** The hash function for script digests and version links. */
-final class Sha1 {
+public final class Sha1 {
 
     private Sha1() {}
 
-    static byte[] of(byte[] text) {
+    public static byte[] of(byte[] text) {
         try {
             return MessageDigest.getInstance("SHA-1").digest(text);
         } catch (NoSuchAlgorithmException e) {

@@ -1,6 +1,6 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
-import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static io.distsync.backend.redis.internal.script.ScriptArguments.ascii;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.Change;
@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a part for {@code load.lua}. Redis does not roll a script back, so this class rejects what would fail there. */
-final class LoadScript {
+public final class LoadScript {
 
     private LoadScript() {}
 
-    static byte[][] arguments(TopicPart part, int maxPayloadBytes) {
+    public static byte[][] arguments(TopicPart part, int maxPayloadBytes) {
         checkSize(part, maxPayloadBytes);
         ScriptArguments.checkEpoch(part.head().epoch());
         List<byte[]> arguments = new ArrayList<>(List.of(

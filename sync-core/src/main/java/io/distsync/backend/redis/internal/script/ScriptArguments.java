@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /** Encodes script arguments. The header comment of each script describes their order. */
-final class ScriptArguments {
+public final class ScriptArguments {
 
     /** The scripts count exactly up to 2^53, and later epochs need room below that. */
     private static final long MAX_EPOCH = 1L << 52;
@@ -36,7 +36,7 @@ final class ScriptArguments {
         list = new ArrayList<>(expected);
     }
 
-    static byte[][] commit(Commit commit) {
+    public static byte[][] commit(Commit commit) {
         ScriptArguments content = content(commit);
         ScriptArguments arguments = new ScriptArguments(content.list.size() + 17);
         arguments.addRequest(commit, content);
@@ -48,7 +48,7 @@ final class ScriptArguments {
     }
 
     /** Returns the arguments of {@code put.lua}. */
-    static byte[][] put(Commit commit) {
+    public static byte[][] put(Commit commit) {
         boolean logsPayloads = commit.options().logPayloads();
         List<Mutation> puts = commit.mutations();
         Map<String, Integer> lastPuts = new LinkedHashMap<>();
@@ -123,14 +123,14 @@ final class ScriptArguments {
         add(commit.known().revision());
     }
 
-    static byte[][] read(String topic, Selection selection) {
+    public static byte[][] read(String topic, Selection selection) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         arguments.add(selection);
         return arguments.toArray();
     }
 
-    static byte[][] peek(String topic, Selection selection, int maxBytes) {
+    public static byte[][] peek(String topic, Selection selection, int maxBytes) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         arguments.add(maxBytes);
@@ -139,7 +139,7 @@ final class ScriptArguments {
     }
 
     /** Returns the arguments of {@code page.lua}. */
-    static byte[][] page(String topic, Selection selection) {
+    public static byte[][] page(String topic, Selection selection) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         if (selection instanceof Selection.Range range) {
@@ -152,7 +152,7 @@ final class ScriptArguments {
         return arguments.toArray();
     }
 
-    static byte[][] history(String topic, Version after, int limit) {
+    public static byte[][] history(String topic, Version after, int limit) {
         ScriptArguments arguments = new ScriptArguments(5);
         arguments.add(topic);
         arguments.add(after.epoch());
@@ -162,7 +162,7 @@ final class ScriptArguments {
         return arguments.toArray();
     }
 
-    static byte[][] renew(List<Lease> leases) {
+    public static byte[][] renew(List<Lease> leases) {
         ScriptArguments arguments = new ScriptArguments(3 * leases.size());
         for (Lease lease : leases) {
             arguments.add(lease.topic());
@@ -173,7 +173,7 @@ final class ScriptArguments {
     }
 
     /** Returns the arguments of {@code keepalive.lua}. All leases must belong to the topic. */
-    static byte[][] keepAlive(String topic, List<Lease> leases) {
+    public static byte[][] keepAlive(String topic, List<Lease> leases) {
         ScriptArguments arguments = new ScriptArguments(1 + 2 * leases.size());
         arguments.add(topic);
         for (Lease lease : leases) {
@@ -186,7 +186,7 @@ final class ScriptArguments {
     /**
      * Returns the arguments of {@code sweep.lua}. An idle topic is dropped after the grace time without subscribers.
      */
-    static byte[][] sweep(String topic, Duration subscriberGrace) {
+    public static byte[][] sweep(String topic, Duration subscriberGrace) {
         return new byte[][] {KeyEncoding.encode(topic), ascii(subscriberGrace.toMillis())};
     }
 
@@ -197,7 +197,7 @@ final class ScriptArguments {
         add(idle(options));
     }
 
-    static byte[][] purge(String topic, Version head, long idleMillis) {
+    public static byte[][] purge(String topic, Version head, long idleMillis) {
         return new byte[][] {ascii(topic), VersionEncoding.bytes(head), ascii(idleMillis)};
     }
 
@@ -343,11 +343,11 @@ final class ScriptArguments {
         list.add(ascii(number));
     }
 
-    static byte[] ascii(long number) {
+    public static byte[] ascii(long number) {
         return ascii(Long.toString(number));
     }
 
-    static byte[] ascii(String text) {
+    public static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -355,7 +355,7 @@ final class ScriptArguments {
         return list.toArray(byte[][]::new);
     }
 
-    static void checkEpoch(long epoch) {
+    public static void checkEpoch(long epoch) {
         if (epoch < 0 || epoch > MAX_EPOCH) {
             throw new IllegalArgumentException(
                     "an epoch in Redis must be from 0 to " + MAX_EPOCH + ", but is " + epoch);

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Parses the replies of the scripts that {@link RedisStoreAdmin} runs, under the rules of {@link Replies}. */
-final class AdminReplies {
+/** Parses the replies of the scripts that {@code RedisStoreAdmin} runs, under the rules of {@link Replies}. */
+public final class AdminReplies {
 
     /** One step of a scan, with the position at which the scan continues. */
-    record ScanStep(String next, List<?> found) {}
+    public record ScanStep(String next, List<?> found) {}
 
     private AdminReplies() {}
 
-    static Optional<TopicDetails> details(String topic, List<?> reply) {
+    public static Optional<TopicDetails> details(String topic, List<?> reply) {
         Replies.requireKind("D", topic, reply);
         if (reply.size() == 1) {
             return Optional.empty();
@@ -44,7 +44,7 @@ final class AdminReplies {
                 : Retention.changes(Math.max(0, head.revision() - oldest.revision()) + Limits.MAX_MUTATIONS);
     }
 
-    static TimedPage timedPage(String topic, List<?> reply) {
+    public static TimedPage timedPage(String topic, List<?> reply) {
         Page page = Replies.read(topic, reply);
         List<?> times = Replies.list(reply, 2);
         Map<String, Long> remaining = new HashMap<>();
@@ -54,7 +54,7 @@ final class AdminReplies {
         return new TimedPage(page, remaining);
     }
 
-    static FenceListing fences(String topic, List<?> reply) {
+    public static FenceListing fences(String topic, List<?> reply) {
         Replies.kind(topic, reply);
         ScanStep step = scanStep(reply);
         Map<String, Version> tokens = new HashMap<>();
@@ -65,7 +65,7 @@ final class AdminReplies {
         return new FenceListing(tokens, step.next().equals(ScanCursor.BOUNDARY) ? null : step.next());
     }
 
-    static ScanStep scanStep(List<?> reply) {
+    public static ScanStep scanStep(List<?> reply) {
         if (Replies.text(reply, 0).equals("N")) {
             String command = Replies.text(reply, 1);
             throw new RejectedException("Redis refuses " + command + ", which the inventory, backups and restores need;"
@@ -75,7 +75,7 @@ final class AdminReplies {
     }
 
     /** Returns whether the script applied the part. */
-    static boolean loaded(String topic, List<?> reply) {
+    public static boolean loaded(String topic, List<?> reply) {
         if (Replies.kind(topic, reply).equals("R")) {
             throw new RejectedException("topic '" + topic + "': " + Replies.text(reply, 1));
         }

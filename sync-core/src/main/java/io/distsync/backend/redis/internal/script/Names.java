@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Lease;
 import io.lettuce.core.cluster.SlotHash;
@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The names of Redis keys and channels. The names of one topic share a hash tag, so they belong to one slot. */
-final class Names {
+public final class Names {
 
     private static final int STANDALONE_SLOT = 0;
 
@@ -21,9 +21,9 @@ final class Names {
 
     /**
      * @param database the database number; channel names include it, because all databases share the channels
-     * @param broadcast whether there is a {@link Broadcaster}, and therefore an outbox
+     * @param broadcast whether there is a {@code Broadcaster}, and therefore an outbox
      */
-    Names(String prefix, boolean cluster, int database, boolean broadcast) {
+    public Names(String prefix, boolean cluster, int database, boolean broadcast) {
         this.prefix = prefix;
         this.broadcast = broadcast;
         this.channel = channelPrefix(prefix, database);
@@ -45,12 +45,12 @@ final class Names {
         return tags;
     }
 
-    boolean isCluster() {
+    public boolean isCluster() {
         return tags != null;
     }
 
     /** Returns the slot of a topic. Without a cluster, all topics have the same slot. */
-    int slot(String topic) {
+    public int slot(String topic) {
         return tags == null ? STANDALONE_SLOT : SlotHash.getSlot(topic);
     }
 
@@ -58,7 +58,7 @@ final class Names {
      * Returns the keys of the general scripts. On a cluster the last key never exists, so Redis rejects these scripts
      * while the slot is migrating. Some of them delete and recreate a key, which would fail halfway during a migration.
      */
-    byte[][] keys(String topic) {
+    public byte[][] keys(String topic) {
         int slot = slot(topic);
         byte[][] keys = withOutbox(
                 slot,
@@ -75,12 +75,12 @@ final class Names {
     }
 
     /** Returns the keys of {@code put.lua}. */
-    byte[][] putKeys(String topic) {
+    public byte[][] putKeys(String topic) {
         return withOutbox(slot(topic), state(topic), stream(topic), requests(topic), olderRequests(topic));
     }
 
     /** Returns the keys of {@code queue.lua}. */
-    byte[][] queueKeys(String topic) {
+    public byte[][] queueKeys(String topic) {
         int slot = slot(topic);
         return withOutbox(
                 slot,
@@ -105,12 +105,12 @@ final class Names {
     }
 
     /** Returns the keys of {@code page.lua}. */
-    byte[][] pageKeys(String topic) {
+    public byte[][] pageKeys(String topic) {
         return new byte[][] {state(topic), leases(topic), names(topic), due(slot(topic))};
     }
 
     /** Returns the keys of {@code renew.lua}. All leases must belong to one slot. */
-    byte[][] renewKeys(List<Lease> leases) {
+    public byte[][] renewKeys(List<Lease> leases) {
         int slot = slot(leases.get(0).topic());
         byte[][] keys = new byte[2 + 2 * leases.size()][];
         keys[0] = due(slot);
@@ -122,17 +122,17 @@ final class Names {
         return keys;
     }
 
-    byte[] state(String topic) {
+    public byte[] state(String topic) {
         return key("kv:{" + topic + "}");
     }
 
     /** Returns the text between the braces of a key that has the form of a state. */
-    String topicOfState(byte[] key) {
+    public String topicOfState(byte[] key) {
         int from = prefix.length() + "kv:{".length();
         return new String(key, from, key.length - from - 1, StandardCharsets.US_ASCII);
     }
 
-    byte[] stream(String topic) {
+    public byte[] stream(String topic) {
         return key("stream:{" + topic + "}");
     }
 
@@ -153,31 +153,31 @@ final class Names {
     }
 
     /** Returns the key of the commits without a confirmed broadcast, sorted by time. */
-    byte[] outbox(int slot) {
+    public byte[] outbox(int slot) {
         return key("outbox" + tag(slot));
     }
 
     /** Returns the key of the number that every new epoch exceeds. */
-    byte[] floor(int slot) {
+    public byte[] floor(int slot) {
         return key("floor" + tag(slot));
     }
 
     /** Returns the key of the topics that need a sweep, sorted by due time. */
-    byte[] due(int slot) {
+    public byte[] due(int slot) {
         return key("due" + tag(slot));
     }
 
     /** Returns the key of the topics with leases, sorted by the end of their first lease. */
-    byte[] expiring(int slot) {
+    public byte[] expiring(int slot) {
         return key("expiring" + tag(slot));
     }
 
     /** Returns the key of the slot list, which contains the slots that need sweeps. */
-    byte[] slots() {
+    public byte[] slots() {
         return key("slots");
     }
 
-    int slotOfSlotList() {
+    public int slotOfSlotList() {
         return tags == null ? STANDALONE_SLOT : SlotHash.getSlot(slots());
     }
 
@@ -185,16 +185,16 @@ final class Names {
         return tags == null ? "" : ":{" + tags[slot] + "}";
     }
 
-    String channel(String topic) {
+    public String channel(String topic) {
         return channel + "{" + topic + "}";
     }
 
     /** Returns the part of a channel name that precedes the hash tag. */
-    static String channelPrefix(String prefix, int database) {
+    public static String channelPrefix(String prefix, int database) {
         return prefix + "watch:" + (database == 0 ? "" : database + ":");
     }
 
-    String topicOf(String channelOfTopic) {
+    public String topicOf(String channelOfTopic) {
         int from = channel.length() + 1;
         return channelOfTopic.length() > from ? channelOfTopic.substring(from, channelOfTopic.length() - 1) : "";
     }

@@ -1,10 +1,10 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distsync.backend.CacheStore.Reply;
-import io.distsync.backend.redis.Scripts.Script;
+import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.async.RedisAsyncCommands;
@@ -18,13 +18,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the two scripts of caches on one connection. Their texts contain the incarnation of the server. */
-final class CacheScripts {
+public final class CacheScripts {
 
     /** The number of positions after the known one at which a put is valid. */
-    static final int PUT_WINDOW = 4_096;
+    public static final int PUT_WINDOW = 4_096;
 
     /** The position of a stripe that is unknown or does not exist. */
-    static final long NO_POSITION = 0;
+    public static final long NO_POSITION = 0;
 
     private static final int HEADER_BYTES = 13;
     private static final String GENERAL = Scripts.load("cache.lua");
@@ -36,7 +36,7 @@ final class CacheScripts {
     private final Script write;
 
     /** Sends the scripts to the server, ahead of all calls. */
-    CacheScripts(RedisAsyncCommands<byte[], byte[]> commands, String incarnation, boolean sharded) {
+    public CacheScripts(RedisAsyncCommands<byte[], byte[]> commands, String incarnation, boolean sharded) {
         this.commands = commands;
         fingerprint = ByteBuffer.wrap(Sha1.of(incarnation.getBytes(UTF_8))).getInt() >>> 1;
         general = resolve(GENERAL, sharded);
@@ -54,13 +54,13 @@ final class CacheScripts {
     }
 
     /** Runs an operation of {@code cache.lua} on an entry. */
-    CompletionStage<Reply> run(byte[][] keys, @Nullable Object... arguments) {
+    public CompletionStage<Reply> run(byte[][] keys, @Nullable Object... arguments) {
         return this.<List<?>>call(general, ScriptOutputType.MULTI, keys, encode(arguments))
                 .thenApply(CacheScripts::parse);
     }
 
     /** Runs an operation of {@code cache.lua} on whole stripes, and returns a reply for each. */
-    CompletionStage<List<Reply>> runOnStripes(byte[][] keys, Object... arguments) {
+    public CompletionStage<List<Reply>> runOnStripes(byte[][] keys, Object... arguments) {
         return this.<List<Long>>call(general, ScriptOutputType.MULTI, keys, encode(arguments))
                 .thenApply(positions -> positions.stream()
                         .map(position -> new Reply(position, true))
@@ -68,7 +68,7 @@ final class CacheScripts {
     }
 
     /** Runs {@code cache.lua} by its text, so that no retry can move the call behind later ones. */
-    CompletionStage<List<?>> runInOrder(byte[][] keys, Object... arguments) {
+    public CompletionStage<List<?>> runInOrder(byte[][] keys, Object... arguments) {
         return commands.eval(general.text(), ScriptOutputType.MULTI, keys, encode(arguments));
     }
 
@@ -77,7 +77,8 @@ final class CacheScripts {
      *
      * @param value the value of a put, or {@code null} for an eviction
      */
-    CompletionStage<Reply> write(byte[][] keys, byte @Nullable [] value, Duration timeToLive, long knownPosition) {
+    public CompletionStage<Reply> write(
+            byte[][] keys, byte @Nullable [] value, Duration timeToLive, long knownPosition) {
         ByteBuffer entry = ByteBuffer.allocate(HEADER_BYTES + (value == null ? 0 : value.length))
                 .putDouble((double) (knownPosition == NO_POSITION ? NO_POSITION : knownPosition + 1))
                 .put((byte) (value == null ? 'M' : 'V'))

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.support.MalformedDataException;
 import java.io.ByteArrayOutputStream;

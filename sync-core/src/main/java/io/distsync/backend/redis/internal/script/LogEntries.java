@@ -1,6 +1,6 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
-import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static io.distsync.backend.redis.internal.script.ScriptArguments.ascii;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * {@code f} and the 16 digits of each link. That number exceeds 64 bits, so earlier releases skip the entry instead of
  * computing wrong versions.
  */
-final class LogEntries {
+public final class LogEntries {
 
     private static final Logger log = LoggerFactory.getLogger(LogEntries.class);
 
@@ -101,7 +101,7 @@ final class LogEntries {
     }
 
     /** Parses the record of the commit with the given stream id. */
-    static List<Change> commit(String id, byte[] record) {
+    public static List<Change> commit(String id, byte[] record) {
         return commit(id, ByteBuffer.wrap(record));
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods throw {@link RejectedException} if a stored key has a wrong type or an unknown layout, and {@link
  * MalformedDataException} if the reply is malformed.
  */
-final class Replies {
+public final class Replies {
 
     private Replies() {}
 
     /** Parses a reply of {@code put.lua} that is not a fallback. */
-    static CommitResult put(Commit commit, List<?> reply) {
+    public static CommitResult put(Commit commit, List<?> reply) {
         if (!isCommitted(reply)) {
             return commit(commit, reply);
         }
@@ -52,7 +52,7 @@ final class Replies {
                 Page.NOTHING);
     }
 
-    static CommitResult commit(Commit commit, List<?> reply) {
+    public static CommitResult commit(Commit commit, List<?> reply) {
         String kind = kind(commit.topic(), reply);
         return switch (kind) {
             case "C" -> committed(commit, reply);
@@ -65,21 +65,21 @@ final class Replies {
     }
 
     /** Returns whether this attempt or an earlier one applied the commit. */
-    static boolean isCommitted(List<?> reply) {
+    public static boolean isCommitted(List<?> reply) {
         return !reply.isEmpty() && text(reply, 0).startsWith("C");
     }
 
     /** Returns whether a fast script leaves the request to the general script. */
-    static boolean isFallback(List<?> reply) {
+    public static boolean isFallback(List<?> reply) {
         return !reply.isEmpty() && text(reply, 0).equals("G");
     }
 
-    static Page read(String topic, List<?> reply) {
+    public static Page read(String topic, List<?> reply) {
         requireKind("P", topic, reply);
         return page(list(reply, 1));
     }
 
-    static History history(String topic, Version after, List<?> reply) {
+    public static History history(String topic, Version after, List<?> reply) {
         String kind = kind(topic, reply);
         if (kind.equals("G")) {
             Version head = version(reply, 2);
@@ -104,7 +104,7 @@ final class Replies {
         }
     }
 
-    static List<Lease> notRenewed(String topic, List<Lease> leases, List<?> reply) {
+    public static List<Lease> notRenewed(String topic, List<Lease> leases, List<?> reply) {
         requireKind("K", topic, reply);
         List<Lease> remaining = new ArrayList<>();
         for (int i = 0; i < leases.size(); i++) {
@@ -116,7 +116,7 @@ final class Replies {
     }
 
     /** Returns the number of expired entries. */
-    static long sweep(String topic, List<?> reply) {
+    public static long sweep(String topic, List<?> reply) {
         requireKind("S", topic, reply);
         return number(reply, 1);
     }
@@ -138,7 +138,7 @@ final class Replies {
         return kind;
     }
 
-    static void requireKind(String expected, String topic, List<?> reply) {
+    public static void requireKind(String expected, String topic, List<?> reply) {
         String kind = kind(topic, reply);
         if (!kind.equals(expected)) {
             throw unexpected(kind);
@@ -270,7 +270,7 @@ final class Replies {
 
     // --- parts ------------------------------------------------------------------------------------------------------
 
-    static Version version(List<?> reply, int index) {
+    public static Version version(List<?> reply, int index) {
         return VersionEncoding.parse(bytes(reply, index));
     }
 
@@ -278,7 +278,7 @@ final class Replies {
         return new String(bytes(reply, index), StandardCharsets.US_ASCII);
     }
 
-    static long number(List<?> reply, int index) {
+    public static long number(List<?> reply, int index) {
         if (index < reply.size() && reply.get(index) instanceof Long number) {
             return number;
         }
@@ -293,7 +293,7 @@ final class Replies {
         }
     }
 
-    static byte[] bytes(List<?> reply, int index) {
+    public static byte[] bytes(List<?> reply, int index) {
         if (index < reply.size() && reply.get(index) instanceof byte[] bytes) {
             return bytes;
         }

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param primary the index of the server that is being scanned
  * @param position the position on that server, as {@code common.lua} defines it
  */
-record ScanCursor(String layout, int primary, String position) {
+public record ScanCursor(String layout, int primary, String position) {
 
     /** The position at the start and at the end of a scan. */
     static final String BOUNDARY = "0";
 
-    static final ScanCursor START = new ScanCursor("0", 0, BOUNDARY);
+    public static final ScanCursor START = new ScanCursor("0", 0, BOUNDARY);
 
     private static final Pattern POSITION = Pattern.compile("0|[0-9a-f]{12}-\\d{1,19}");
     private static final Pattern CURSOR = Pattern.compile("([0-9a-f]{1,16})\\.(\\d{1,5})\\.(" + POSITION + ")");
 
     /** Parses the cursor of a listing of topics. */
-    static ScanCursor parse(@Nullable String cursor) {
+    public static ScanCursor parse(@Nullable String cursor) {
         if (cursor == null) {
             return START;
         }
@@ -31,7 +31,7 @@ record ScanCursor(String layout, int primary, String position) {
     }
 
     /** Parses the cursor of a listing of fences, which is only a position. */
-    static String parsePosition(@Nullable String cursor) {
+    public static String parsePosition(@Nullable String cursor) {
         return cursor == null ? BOUNDARY : match(POSITION, cursor).group();
     }
 
@@ -44,16 +44,16 @@ record ScanCursor(String layout, int primary, String position) {
     }
 
     /** Returns this cursor if it is valid for the primaries. Otherwise the listing starts again. */
-    ScanCursor on(String currentLayout, int primaries) {
+    public ScanCursor on(String currentLayout, int primaries) {
         return layout.equals(currentLayout) && primary < primaries ? this : new ScanCursor(currentLayout, 0, BOUNDARY);
     }
 
     /** Returns the cursor after a step that has ended at the given position. */
-    ScanCursor advance(String next) {
+    public ScanCursor advance(String next) {
         return new ScanCursor(layout, next.equals(BOUNDARY) ? primary + 1 : primary, next);
     }
 
-    String text() {
+    public String text() {
         return layout + "." + primary + "." + position;
     }
 }

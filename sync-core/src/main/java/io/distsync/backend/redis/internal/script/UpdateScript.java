@@ -1,6 +1,6 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
-import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static io.distsync.backend.redis.internal.script.ScriptArguments.ascii;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One call of {@code update.lua}. The script applies the commit only directly after the known version. This class can
  * therefore compute the versions and the {@linkplain LogEntries log record}, which takes much longer in Lua (ADR 0013).
  */
-final class UpdateScript {
+public final class UpdateScript {
 
     private static final byte[] EMPTY = {};
 
@@ -31,7 +31,7 @@ final class UpdateScript {
     private final int count;
     private final Version head;
 
-    UpdateScript(Commit commit) {
+    public UpdateScript(Commit commit) {
         this.commit = commit;
         count = commit.mutations().size();
         head = Versions.predict(commit.known(), commit.request(), count - 1);
@@ -52,7 +52,7 @@ final class UpdateScript {
                 && check.version().equals(commit.known());
     }
 
-    byte[][] arguments() {
+    public byte[][] arguments() {
         Version known = commit.known();
         String assumed = VersionEncoding.text(known);
         String request = commit.request().toString();
@@ -103,7 +103,7 @@ final class UpdateScript {
     }
 
     /** Parses a reply that is not a fallback. */
-    CommitResult result(List<?> reply) {
+    public CommitResult result(List<?> reply) {
         if (!Replies.isCommitted(reply)) {
             return Replies.commit(commit, reply);
         }

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.RequestId;
 import io.distsync.internal.backend.VersionEncoding;
@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Computes versions and links in the same way as the scripts. */
-final class Versions {
+public final class Versions {
 
     private Versions() {}
 
     /** Returns the version that a change receives if its commit directly follows the head. */
-    static Version predict(Version head, RequestId request, int index) {
+    public static Version predict(Version head, RequestId request, int index) {
         long first = head.revision() + 1;
         String hashed = VersionEncoding.text(head) + " " + head.epoch() + "-" + first + " " + request;
         long link = ByteBuffer.wrap(Sha1.of(hashed.getBytes(StandardCharsets.US_ASCII)))

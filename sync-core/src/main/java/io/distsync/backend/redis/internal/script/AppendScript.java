@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The commits, arguments and replies of {@code append.lua}. */
-final class AppendScript {
+public final class AppendScript {
 
     private static final byte[] EMPTY = {};
     private static final byte[] SCORE = {'0'};
@@ -46,7 +46,7 @@ final class AppendScript {
                 && keys.stream().noneMatch(key -> key.isEmpty() || key.startsWith(sequential.prefix()));
     }
 
-    static byte[][] arguments(Commit commit) {
+    public static byte[][] arguments(Commit commit) {
         List<Mutation> mutations = commit.mutations();
         int puts = mutations.size() - 2;
         Mutation.PutSequential sequential = (Mutation.PutSequential) mutations.get(puts);
@@ -111,7 +111,7 @@ final class AppendScript {
     }
 
     /** Parses a reply that is not a fallback, by expanding it to the reply of {@code commit.lua}. */
-    static CommitResult result(Commit commit, List<?> reply) {
+    public static CommitResult result(Commit commit, List<?> reply) {
         if (!Replies.isCommitted(reply)) {
             return Replies.commit(commit, reply);
         }

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,12 +22,14 @@ class ServerRightsTest {
 
     @Test
     void permissionCheckCoversEveryCommandOfTheScripts() {
-        Set<String> used = Repository.files("sync-core/src/main/resources/io/distsync/backend/redis", ".lua").stream()
-                .filter(script -> !script.endsWith("rights.lua"))
-                .filter(script -> CACHE_SCRIPTS.stream().noneMatch(script::endsWith))
-                .flatMap(script -> commands(Repository.read(script)))
-                .filter(command -> !ADMIN_COMMANDS.contains(command))
-                .collect(Collectors.toSet());
+        Set<String> used =
+                Repository.files("sync-core/src/main/resources/io/distsync/backend/redis/internal/script", ".lua")
+                        .stream()
+                        .filter(script -> !script.endsWith("rights.lua"))
+                        .filter(script -> CACHE_SCRIPTS.stream().noneMatch(script::endsWith))
+                        .flatMap(script -> commands(Repository.read(script)))
+                        .filter(command -> !ADMIN_COMMANDS.contains(command))
+                        .collect(Collectors.toSet());
 
         assertThat(used).contains("HSET", "XADD", "ZADD");
         assertThat(Scripts.load("rights.lua"))

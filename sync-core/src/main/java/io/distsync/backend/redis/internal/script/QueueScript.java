@@ -1,6 +1,6 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
-import static io.distsync.backend.redis.ScriptArguments.ascii;
+import static io.distsync.backend.redis.internal.script.ScriptArguments.ascii;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -23,11 +23,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the calls of {@code queue.lua} and parses its replies. Each check of such a commit belongs to a deletion. */
-final class QueueScript {
+public final class QueueScript {
 
     private QueueScript() {}
 
-    static byte[][] arguments(Commit commit) {
+    public static byte[][] arguments(Commit commit) {
         int count = commit.mutations().size();
         int deletions = commit.checks().size();
         List<byte[]> arguments = new ArrayList<>(12 + 3 * count);
@@ -71,7 +71,7 @@ final class QueueScript {
     }
 
     /** Parses a reply that is not a fallback. */
-    static CommitResult result(Commit commit, List<?> reply) {
+    public static CommitResult result(Commit commit, List<?> reply) {
         String[] words = Replies.text(reply, 0).split(" ", -1);
         if (words.length != 3 || !words[0].equals("C")) {
             throw new MalformedDataException("unexpected reply to a queue commit");

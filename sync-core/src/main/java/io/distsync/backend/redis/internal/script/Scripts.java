@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.support.MalformedDataException;
 import java.io.IOException;
@@ -17,13 +17,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The Lua scripts of one backend. Each script text contains the {@linkplain ServerInfo#incarnation() incarnation} of
+ * The Lua scripts of one backend. Each script text contains the incarnation of
  * its server. A restarted or promoted server does not have that text and replies {@code NOSCRIPT}.
  */
-final class Scripts {
+public final class Scripts {
 
     /** The scripts, named after their resources. */
-    enum Kind {
+    public enum Kind {
         COMMIT,
         UPDATE,
         PUT,
@@ -48,7 +48,7 @@ final class Scripts {
         RAISE;
 
         /** Returns whether the writes of the script wait for Redis replicas. */
-        boolean commits() {
+        public boolean commits() {
             return switch (this) {
                 case COMMIT, UPDATE, PUT, QUEUE, APPEND, LOAD, PURGE, RAISE -> true;
                 default -> false;
@@ -65,7 +65,7 @@ final class Scripts {
      *
      * @param digest the SHA-1 digest for EVALSHA
      */
-    record Script(String text, String digest) {}
+    public record Script(String text, String digest) {}
 
     /** The scripts that do not start with {@code topic.lua}. */
     private static final Set<Kind> STAND_ALONE = EnumSet.of(
@@ -92,11 +92,12 @@ final class Scripts {
      *
      * @param channel the prefix of all channels
      * @param sharded whether to use sharded channels
-     * @param broadcast whether there is a {@link Broadcaster}. If so, lines that end in {@code -- @channel} are
+     * @param broadcast whether there is a {@code Broadcaster}. If so, lines that end in {@code -- @channel} are
      *     removed. Otherwise, lines that end in {@code -- @broadcast} are removed.
      * @param rewriteScripts rewrites each script; tests use it to control the clock of the server
      */
-    Scripts(String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
+    public Scripts(
+            String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
         String otherMode = broadcast ? " -- @channel" : " -- @broadcast";
         String sections = load("common.lua");
         String prelude = withoutLines(expandIncludes(load("topic.lua"), sections), otherMode);
@@ -118,7 +119,7 @@ final class Scripts {
      *
      * @param former earlier incarnations that had the same data
      */
-    Map<Kind, Script> forIncarnation(String incarnation, List<String> former) {
+    public Map<Kind, Script> forIncarnation(String incarnation, List<String> former) {
         String formerTable = former.stream()
                 .map(each -> "['" + requireValid(each) + "'] = true")
                 .collect(Collectors.joining(", "));
@@ -175,7 +176,7 @@ final class Scripts {
         return HexFormat.of().formatHex(numbers);
     }
 
-    static String load(String name) {
+    public static String load(String name) {
         try (InputStream resource = Scripts.class.getResourceAsStream(name)) {
             if (resource == null) {
                 throw new IllegalStateException("script " + name + " is missing");

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.support.MalformedDataException;
@@ -13,10 +13,14 @@ import java.util.List;
  *
  * @param changes the changes of the commit, or an empty list if the message has only the head
  */
-record Message(Version head, List<Change> changes) {
+public record Message(Version head, List<Change> changes) {
 
-    /** @throws MalformedDataException if the bytes are not a valid message */
-    static Message parse(byte[] bytes) {
+    /**
+     * Parses a message.
+     *
+     * @throws MalformedDataException if the bytes are not a valid message
+     */
+    public static Message parse(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         String line = LogEntries.line(in);
         if (!in.hasRemaining()) {

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -13,7 +13,7 @@ import java.util.Set;
  * The fast script that suits the shape of a commit. The script itself checks whether the state of the topic suits it
  * too.
  */
-enum FastPath {
+public enum FastPath {
     /** The commit replaces the single state, which is the latest change that the sender knows. */
     UPDATE,
     /** The commit puts entries without setting leases, checks only versions and selects nothing. */
@@ -30,7 +30,7 @@ enum FastPath {
     /** Larger reads use the general script. */
     private static final int MAX_PAGE_ENTRIES = 64;
 
-    static FastPath of(Commit commit) {
+    public static FastPath of(Commit commit) {
         if (commit.mutations().isEmpty() || commit.options().retention().ageMillis() > 0) {
             return NONE;
         }
@@ -112,7 +112,7 @@ enum FastPath {
     }
 
     /** Returns whether {@code page.lua} supports the selection. */
-    static boolean supportsRead(Selection selection) {
+    public static boolean supportsRead(Selection selection) {
         return selection instanceof Selection.Range range
                 ? range.limit() <= MAX_PAGE_ENTRIES && !range.prefix().isEmpty()
                 : selection != Selection.none()
