@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.time.Scheduler;
 import java.nio.charset.StandardCharsets;

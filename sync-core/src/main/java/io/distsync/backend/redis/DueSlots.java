@@ -4,6 +4,8 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.support.KeyEncoding;

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.TopicFilter;
+import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.connection.Stages;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScanCursor;
 import io.distsync.backend.redis.internal.script.ScriptArguments;

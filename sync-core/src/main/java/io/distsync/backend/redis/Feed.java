@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
+import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.script.Message;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;

@@ -3,6 +3,8 @@ package io.distsync.backend.redis;
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Message;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.support.Follower;

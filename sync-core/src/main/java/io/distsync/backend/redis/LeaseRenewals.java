@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.distsync.backend.Lease;
+import io.distsync.backend.redis.internal.connection.TopicRouter;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Replies;
 import io.distsync.backend.redis.internal.script.ScriptArguments;

@@ -2,6 +2,9 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.LogEntries;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Replies;

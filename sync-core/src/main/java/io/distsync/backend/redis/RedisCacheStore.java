@@ -1,6 +1,11 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.ServerSettings;
+import io.distsync.backend.redis.internal.connection.Stages;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.CacheScripts;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.time.Scheduler;

@@ -3,6 +3,7 @@ package io.distsync.backend.redis;
 import static java.util.stream.Collectors.toMap;
 
 import io.distsync.backend.redis.SentinelReport.Address;
+import io.distsync.backend.redis.internal.connection.Failures;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.output.ListOfMapsOutput;

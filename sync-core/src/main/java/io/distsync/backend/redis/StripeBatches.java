@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.CacheStore.Reply;
+import io.distsync.backend.redis.internal.connection.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,9 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.ServerSettings;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Replies;
 import io.distsync.backend.redis.internal.script.ScriptArguments;

@@ -6,6 +6,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
+import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.connection.Primaries;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Stages;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.AdminReplies;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScanCursor;

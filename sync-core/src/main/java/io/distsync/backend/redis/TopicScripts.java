@@ -5,6 +5,8 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.TopicRouter;
 import io.distsync.backend.redis.internal.script.AppendScript;
 import io.distsync.backend.redis.internal.script.FastPath;
 import io.distsync.backend.redis.internal.script.Names;

@@ -2,6 +2,8 @@ package io.distsync.backend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import java.time.Duration;
 import java.time.Instant;

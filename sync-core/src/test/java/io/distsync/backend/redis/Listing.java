@@ -8,6 +8,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
+import io.distsync.backend.redis.internal.connection.Stages;
 import io.distsync.version.Version;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.cache.CacheFixture;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.RedisURI;

@@ -14,6 +14,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;

@@ -9,6 +9,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;

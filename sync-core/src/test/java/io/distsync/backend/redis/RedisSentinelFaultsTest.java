@@ -18,6 +18,8 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.net.FaultProxy;

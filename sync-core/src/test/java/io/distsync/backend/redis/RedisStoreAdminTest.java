@@ -24,6 +24,7 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.backup.InvalidBackupException;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.BackendUnavailableException;

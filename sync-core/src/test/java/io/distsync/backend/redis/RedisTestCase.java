@@ -10,10 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A base class that gives each test class its own server and client. The server is empty before each test. */
-abstract class RedisTestCase {
+public abstract class RedisTestCase {
 
-    static RedisServer server;
-    static RedisClient driver;
+    public static RedisServer server;
+    public static RedisClient driver;
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();

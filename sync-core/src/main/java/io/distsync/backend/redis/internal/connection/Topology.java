@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Maps slots to servers. */
-interface Topology {
+public interface Topology {
 
     /** Starts connecting in the background. */
     void start();

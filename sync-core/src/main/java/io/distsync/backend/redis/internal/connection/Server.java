@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.CacheScripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * One Redis server, as the rest of the backend uses it. {@link SessionManager} keeps the connections, {@link
  * ScriptRunner} runs scripts, and {@link ChannelSubscriptions} subscribes to channels. No method blocks.
  */
-final class Server {
+public final class Server {
 
     /** Receives the events of a server. All methods except {@link #message} run on the scheduler thread. */
-    interface Listener {
+    public interface Listener {
 
         /** Reports that the server accepts subscriptions. Earlier messages may have been missed. */
         default void connected(Server server) {}
@@ -52,7 +52,7 @@ final class Server {
 
     private record LoadedCacheScripts(Session session, CacheScripts scripts) {}
 
-    Server(
+    public Server(
             SessionFactory factory,
             ServerSettings settings,
             Scheduler scheduler,
@@ -67,27 +67,26 @@ final class Server {
         channels = new ChannelSubscriptions(sessions, settings.clustered());
     }
 
-    void start() {
+    public void start() {
         sessions.start();
     }
 
-    boolean isConnected() {
+    public boolean isConnected() {
         return sessions.current() != null;
     }
 
     /** Returns the start of the current outage, or {@code null} while the server is connected. */
-    @Nullable
-    Instant unreachableSince() {
+    public @Nullable Instant unreachableSince() {
         return sessions.unreachableSince();
     }
 
     /** Returns whether the server is connected, or has not finished its first connection attempt. */
-    boolean mayRespond() {
+    public boolean mayRespond() {
         return sessions.mayRespond();
     }
 
     /** Returns the version and settings of the server, or the reason for a rejection. The result has no secrets. */
-    Map<String, String> details() {
+    public Map<String, String> details() {
         Session session = sessions.current();
         if (session != null) {
             return session.info().details();
@@ -97,17 +96,17 @@ final class Server {
                 : Map.of();
     }
 
-    CompletionStage<List<?>> run(Kind kind, byte[][] keys, byte[][] arguments) {
+    public CompletionStage<List<?>> run(Kind kind, byte[][] keys, byte[][] arguments) {
         return scripts.run(kind, keys, arguments);
     }
 
     /** Runs plain commands. They must be safe to lose and to retry. */
-    <R> CompletionStage<R> call(Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<R>> commands) {
+    public <R> CompletionStage<R> call(Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<R>> commands) {
         return onSession(session -> commands.apply(session.commands()));
     }
 
     /** Runs a script of the caches. Fails immediately without a session. */
-    <R> CompletionStage<R> runCacheScript(Function<CacheScripts, CompletionStage<R>> request) {
+    public <R> CompletionStage<R> runCacheScript(Function<CacheScripts, CompletionStage<R>> request) {
         return isConnected()
                 ? onSession(session -> request.apply(cacheScripts(session)))
                 : CompletableFuture.failedFuture(sessions.unavailable());
@@ -132,31 +131,30 @@ final class Server {
         }));
     }
 
-    @Nullable
-    Session session() {
+    public @Nullable Session session() {
         return sessions.current();
     }
 
     /** Opens a connection that belongs to no session. The caller closes it. */
-    CompletionStage<StatefulRedisPubSubConnection<byte[], byte[]>> openChannelConnection() {
+    public CompletionStage<StatefulRedisPubSubConnection<byte[], byte[]>> openChannelConnection() {
         return factory.connector().channels();
     }
 
-    void subscribe(List<byte[]> channelNames) {
+    public void subscribe(List<byte[]> channelNames) {
         channels.subscribe(channelNames);
     }
 
-    void unsubscribe(byte[] channelName) {
+    public void unsubscribe(byte[] channelName) {
         channels.unsubscribe(channelName);
     }
 
     /** Stops reconnecting and closes the connections. The result completes when they are closed. */
-    CompletableFuture<Void> close() {
+    public CompletableFuture<Void> close() {
         return sessions.close();
     }
 
     /** Closes a server that another one replaces. Callers that have not sent their request get the given failure. */
-    CompletableFuture<Void> retire(NotAppliedException reason) {
+    public CompletableFuture<Void> retire(NotAppliedException reason) {
         return sessions.close(reason);
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 /** Decides how the replies of a server affect its {@link Session}. All methods are pure functions. */
 final class SessionRule {

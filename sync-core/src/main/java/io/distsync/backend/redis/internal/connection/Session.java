@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.Scripts.Script;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param confirmations {@code null} if commits do not wait for Redis replicas
  * @param successor the next session on these connections; it is set when a refresh starts
  */
-record Session(
+public record Session(
         StatefulRedisConnection<byte[], byte[]> commandConnection,
         StatefulRedisPubSubConnection<byte[], byte[]> channelConnection,
         @Nullable Confirmations confirmations,
@@ -69,7 +69,7 @@ record Session(
                 : List.of(channelConnection, confirmations.connection());
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return commandConnection.isOpen() && otherConnections().stream().allMatch(StatefulConnection::isOpen);
     }
 
@@ -88,7 +88,7 @@ record Session(
         }
     }
 
-    boolean sharesConnectionsWith(Session other) {
+    public boolean sharesConnectionsWith(Session other) {
         return commandConnection == other.commandConnection;
     }
 
@@ -108,7 +108,7 @@ record Session(
         return CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new));
     }
 
-    static CompletableFuture<Void> closeQuietly(StatefulConnection<?, ?> connection) {
+    public static CompletableFuture<Void> closeQuietly(StatefulConnection<?, ?> connection) {
         return connection.closeAsync().whenComplete((done, failure) -> {
             if (failure != null) {
                 log.debug("Failed to close a connection", failure);

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.internal.concurrent.Mailbox;
 import java.util.ArrayDeque;
@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Limits the number of asynchronous calls in flight. Further calls wait and start in the order of their submission. */
-final class ConcurrencyLimit {
+public final class ConcurrencyLimit {
 
     /*
      * Threads. Any thread may submit or complete a call. Only tasks of the mailbox access `waiting` and `permits`. The
@@ -19,12 +19,12 @@ final class ConcurrencyLimit {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int permits;
 
-    ConcurrencyLimit(int maxInFlight) {
+    public ConcurrencyLimit(int maxInFlight) {
         permits = maxInFlight;
     }
 
     /** Starts the call as soon as the limit allows, and returns its result. The call must not block. */
-    <R> CompletionStage<R> submit(Supplier<CompletionStage<R>> call) {
+    public <R> CompletionStage<R> submit(Supplier<CompletionStage<R>> call) {
         CompletableFuture<R> result = new CompletableFuture<>();
         mailbox.post(() -> {
             waiting.add(() -> start(call, result));

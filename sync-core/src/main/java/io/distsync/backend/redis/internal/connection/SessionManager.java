@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>The driver neither reconnects nor retries. Dropping a session closes its connections, which fails all commands in
  * flight.
  */
-final class SessionManager implements Heartbeat.Listener {
+public final class SessionManager implements Heartbeat.Listener {
 
     /*
      * Threads. The scheduler thread makes all state changes except close(). Driver threads post their events to it.
@@ -254,11 +254,11 @@ final class SessionManager implements Heartbeat.Listener {
         }
     }
 
-    static void logUnreachable(String name, Throwable cause) {
+    public static void logUnreachable(String name, Throwable cause) {
         RedisLogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
     }
 
-    static void logLost(String name, Throwable cause) {
+    public static void logLost(String name, Throwable cause) {
         RedisLogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  *
  * @param former earlier incarnations of the server that had the same data, oldest first
  */
-record ServerInfo(Map<String, String> fields, List<String> former) {
+public record ServerInfo(Map<String, String> fields, List<String> former) {
 
     static final String APPEND_FSYNC = "appendfsync";
 
@@ -33,7 +33,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
     private static final int V6_2 = version(6, 2);
     private static final int V7_0 = version(7, 0);
 
-    static ServerInfo parse(String info) {
+    public static ServerInfo parse(String info) {
         Map<String, String> fields = new HashMap<>();
         info.lines().forEach(line -> {
             int colon = line.indexOf(':');
@@ -48,11 +48,11 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
         return parse(new String(info, StandardCharsets.UTF_8));
     }
 
-    String runId() {
+    public String runId() {
         return fields.getOrDefault("run_id", "");
     }
 
-    String replicationId() {
+    public String replicationId() {
         return fields.getOrDefault("master_replid", "");
     }
 
@@ -64,7 +64,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
      * Returns the identity of the data set of the server, which changes with each restart and promotion. It can also
      * change while the data stays the same; see {@link #asSuccessorOf}.
      */
-    String incarnation() {
+    public String incarnation() {
         String replication = replicationId();
         return runId() + "-" + replication.substring(0, Math.min(REPLICATION_ID_DIGITS, replication.length()));
     }

@@ -1,9 +1,9 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.redis.SessionRule.HeartbeatStep;
-import io.distsync.backend.redis.SessionRule.RefreshStep;
+import io.distsync.backend.redis.internal.connection.SessionRule.HeartbeatStep;
+import io.distsync.backend.redis.internal.connection.SessionRule.RefreshStep;
 import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;

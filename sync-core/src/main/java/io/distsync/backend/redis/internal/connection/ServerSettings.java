@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param clustered whether the servers belong to a Redis Cluster
  * @param holdsState whether the servers hold topics, and not only caches
  */
-record ServerSettings(
+public record ServerSettings(
         Duration heartbeat,
         Duration connectTimeout,
         int replicas,
@@ -20,11 +20,11 @@ record ServerSettings(
         boolean holdsState) {
 
     /** The number of missed heartbeats that ends a session. A single miss may only mean that this process is slow. */
-    static final int MAX_MISSED_HEARTBEATS = 2;
+    public static final int MAX_MISSED_HEARTBEATS = 2;
 
-    static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
+    public static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
-    ServerSettings forCachesOnly() {
+    public ServerSettings forCachesOnly() {
         return new ServerSettings(heartbeat, connectTimeout, 0, replicaTimeout, clustered, false);
     }
 
@@ -34,7 +34,7 @@ record ServerSettings(
     }
 
     /** Returns the longest time that a node needs to replace a broken connection to a running server. */
-    Duration maxReconnectTime() {
+    public Duration maxReconnectTime() {
         return detectionTime().plus(RECONNECT_BACKOFF.max()).plus(connectTimeout);
     }
 

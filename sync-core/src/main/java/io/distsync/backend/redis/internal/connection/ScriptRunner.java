@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Replies;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;

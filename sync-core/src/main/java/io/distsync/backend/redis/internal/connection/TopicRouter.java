@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
@@ -9,26 +9,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Sends a request to the server of its topic, and translates failures to the exceptions of the SPI. */
-final class TopicRouter {
+public final class TopicRouter {
 
     private final Topology topology;
     private final Names names;
     private final BooleanSupplier closed;
 
-    TopicRouter(Topology topology, Names names, BooleanSupplier closed) {
+    public TopicRouter(Topology topology, Names names, BooleanSupplier closed) {
         this.topology = topology;
         this.names = names;
         this.closed = closed;
     }
 
     /** Sends a commit. Without a reply, its outcome is unknown. */
-    <R> CompletionStage<R> sendCommit(String topic, Function<Server, CompletionStage<R>> request) {
+    public <R> CompletionStage<R> sendCommit(String topic, Function<Server, CompletionStage<R>> request) {
         return topology.on(names.slot(topic), request)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofCommit(topic, failure)));
     }
 
     /** Sends a read or a renewal. Every failure counts as not applied. */
-    <R> CompletionStage<R> sendIdempotent(String topic, Function<Server, CompletionStage<R>> request) {
+    public <R> CompletionStage<R> sendIdempotent(String topic, Function<Server, CompletionStage<R>> request) {
         if (closed.getAsBoolean()) {
             return CompletableFuture.failedFuture(Failures.backendClosed());
         }
@@ -37,7 +37,8 @@ final class TopicRouter {
     }
 
     /** Runs a general script that applies no commit, and parses its reply. */
-    <R> CompletionStage<R> runIdempotent(Kind kind, String topic, byte[][] arguments, Function<List<?>, R> parser) {
+    public <R> CompletionStage<R> runIdempotent(
+            Kind kind, String topic, byte[][] arguments, Function<List<?>, R> parser) {
         return sendIdempotent(
                 topic, server -> server.run(kind, names.keys(topic), arguments).thenApply(parser));
     }

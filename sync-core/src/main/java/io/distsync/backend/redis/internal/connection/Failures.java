@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.error.BackendUnavailableException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Classifies driver failures and translates them to SPI exceptions, which state whether a request may have been
  * applied.
  */
-final class Failures {
+public final class Failures {
 
     /** Error codes of temporary conditions. The server has not run the request. */
     private static final Set<String> TRANSIENT = Set.of(
@@ -47,7 +47,7 @@ final class Failures {
     private Failures() {}
 
     /** Removes the {@link CompletionException} wrappers from a failure. */
-    static Throwable unwrap(Throwable failure) {
+    public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
@@ -56,7 +56,7 @@ final class Failures {
     }
 
     /** Starts an asynchronous call. If the call throws, returns a stage that has failed with the exception. */
-    static <R> CompletionStage<R> capture(Supplier<CompletionStage<R>> call) {
+    public static <R> CompletionStage<R> capture(Supplier<CompletionStage<R>> call) {
         try {
             return call.get();
         } catch (RuntimeException e) {
@@ -64,7 +64,7 @@ final class Failures {
         }
     }
 
-    static ServiceClosedException backendClosed() {
+    public static ServiceClosedException backendClosed() {
         return new ServiceClosedException("the backend is closed");
     }
 
@@ -77,7 +77,7 @@ final class Failures {
     }
 
     /** Translates the failure of the named request under the rules of {@link #ofCommit}. */
-    static RuntimeException ofWrite(String request, Throwable failure) {
+    public static RuntimeException ofWrite(String request, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException || cause instanceof IllegalArgumentException) {
             return (RuntimeException) cause;
@@ -92,7 +92,7 @@ final class Failures {
     }
 
     /** Translates the failure of a request that applies no commit. */
-    static RuntimeException ofRead(String topic, Throwable failure) {
+    public static RuntimeException ofRead(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException || cause instanceof IllegalArgumentException) {
             return (RuntimeException) cause;
@@ -110,7 +110,7 @@ final class Failures {
     }
 
     /** Translates the failure of the named read, which concerns no single topic. */
-    static RuntimeException ofQuery(String query, Throwable failure) {
+    public static RuntimeException ofQuery(String query, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof NotAppliedException known) {
             return known;
@@ -122,7 +122,7 @@ final class Failures {
     }
 
     /** Translates the failure of a cache request. */
-    static RuntimeException ofCache(String cache, Throwable failure) {
+    public static RuntimeException ofCache(String cache, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException known) {
             return known;
@@ -134,7 +134,7 @@ final class Failures {
     }
 
     /** Returns the message of the root cause. Lettuce wraps it in exceptions that name only the failed connection. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         Throwable cause = failure;
         while (!(cause instanceof SyncException) && cause.getCause() != null) {
             cause = cause.getCause();
@@ -143,7 +143,7 @@ final class Failures {
     }
 
     /** Translates a connection failure. The server is unreachable, is unsuitable, or rejects this client. */
-    static NotAppliedException ofServer(String name, @Nullable Throwable failure) {
+    public static NotAppliedException ofServer(String name, @Nullable Throwable failure) {
         String why = failure == null ? "the connection was lost" : reason(failure);
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             boolean rejected = cause instanceof RejectedException;
@@ -176,7 +176,7 @@ final class Failures {
     }
 
     /** Returns whether the server replied with an error. Other failures come from the driver or the network. */
-    static boolean isErrorReply(Throwable failure) {
+    public static boolean isErrorReply(Throwable failure) {
         return failure instanceof RedisCommandExecutionException;
     }
 
@@ -185,7 +185,7 @@ final class Failures {
         return isErrorReply(failure) && ServerCondition.anyHasErrorCode(code(failure));
     }
 
-    static boolean isPermissionDenied(Throwable failure) {
+    public static boolean isPermissionDenied(Throwable failure) {
         return code(unwrap(failure)).equals("NOPERM");
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Creates sessions. The handshake opens the connections, runs the {@link ServerCheck}, reads the incarnation of the
  * server and loads the scripts for that incarnation.
  */
-final class SessionFactory {
+public final class SessionFactory {
 
     private static final byte[][] NO_KEYS = {};
 
@@ -31,7 +31,7 @@ final class SessionFactory {
     private final Scripts scripts;
     private final ServerSettings settings;
 
-    SessionFactory(Connector connector, Scripts scripts, ServerSettings settings) {
+    public SessionFactory(Connector connector, Scripts scripts, ServerSettings settings) {
         this.connector = connector;
         this.scripts = scripts;
         this.settings = settings;

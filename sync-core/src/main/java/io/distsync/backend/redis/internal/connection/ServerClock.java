@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Names;
 import io.lettuce.core.ScriptOutputType;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** Reads the wall clock of a primary. On a cluster, it asks the connected primary with the lowest slot. */
-final class ServerClock {
+public final class ServerClock {
 
     /**
      * Some managed servers permit {@code TIME} only in scripts. The handshake has checked that this user may run it there.
@@ -23,12 +23,12 @@ final class ServerClock {
     private final Topology topology;
     private final Names names;
 
-    ServerClock(Topology topology, Names names) {
+    public ServerClock(Topology topology, Names names) {
         this.topology = topology;
         this.names = names;
     }
 
-    CompletionStage<Instant> read() {
+    public CompletionStage<Instant> read() {
         return topology.on(slot(), ServerClock::readFrom)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(Failures.ofQuery("the read of the clock of Redis", failure)));

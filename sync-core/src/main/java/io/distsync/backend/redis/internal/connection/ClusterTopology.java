@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The topology of a Redis Cluster, with one {@link Server} for each primary. It reads the slot map every 30 seconds,
  * and soon after a redirection or a connection failure.
  */
-final class ClusterTopology implements Topology {
+public final class ClusterTopology implements Topology {
 
     /*
      * Threads. The driver reads the slot map. The scheduler thread applies it, and only that thread adds and removes
@@ -70,7 +70,7 @@ final class ClusterTopology implements Topology {
      * @param template the connection settings for all servers
      * @param onSlotMap runs after each slot map is applied
      */
-    ClusterTopology(
+    public ClusterTopology(
             RedisClusterClient client,
             RedisURI template,
             Function<RedisURI, Server> serverFactory,

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param check the check that each handshake runs
  */
-record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
+public record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
 
     /** Opens a connection for commands or for {@link Confirmations}. */
     CompletionStage<StatefulRedisConnection<byte[], byte[]>> commands() {
@@ -28,7 +28,7 @@ record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
         return nameOf(uri);
     }
 
-    static String nameOf(RedisURI uri) {
+    public static String nameOf(RedisURI uri) {
         return uri.getSocket() != null ? uri.getSocket() : uri.getHost() + ":" + uri.getPort();
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * <p>Most users may not query their permissions, so the check sends harmless commands. It uses the channel connection,
  * which accepts all commands. It ignores other failures, because the rest of the handshake reports them.
  */
-final class ServerCheck {
+public final class ServerCheck {
 
     private static final String NO_SCRIPT = "0".repeat(40);
     private static final byte[] NOTHING = {};
@@ -41,7 +41,7 @@ final class ServerCheck {
      * @param broadcast whether there is an outbox
      * @param replicated whether commits wait for Redis replicas
      */
-    ServerCheck(String prefix, String channels, boolean sharded, boolean broadcast, boolean replicated) {
+    public ServerCheck(String prefix, String channels, boolean sharded, boolean broadcast, boolean replicated) {
         this.prefix = prefix;
         this.channels = channels;
         this.sharded = sharded;

@@ -1,11 +1,11 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Subscribes to the pub/sub channels of one server. Without a session the methods do nothing, because {@link Feeds}
+ * Subscribes to the pub/sub channels of one server. Without a session the methods do nothing, because {@code Feeds}
  * subscribes again after each connect.
  */
 final class ChannelSubscriptions {

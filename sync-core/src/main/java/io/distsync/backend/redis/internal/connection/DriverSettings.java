@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * The Lettuce settings that a backend requires. An application may use other settings for its own commands, which are
  * short and fail independently. In a backend, one failed command can make the outcome of a commit unknown.
  */
-final class DriverSettings {
+public final class DriverSettings {
 
     /**
      * The time for all steps after the socket is open: TLS, authentication, the server check and loading the scripts.
      */
-    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
     /** Replaces the Lettuce default of 10 s, which is too long for a connection attempt that is retried. */
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(2);
@@ -32,7 +32,7 @@ final class DriverSettings {
      *
      * @param connectTimeout the socket timeout, or {@code null} to take it from the options
      */
-    static ClientOptions options(ClientOptions given, @Nullable Duration connectTimeout) {
+    public static ClientOptions options(ClientOptions given, @Nullable Duration connectTimeout) {
         return given.mutate()
                 .autoReconnect(false)
                 .disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
@@ -53,7 +53,7 @@ final class DriverSettings {
      * never closed. The backend closes its connections, and closing the client would stop event loops while sockets are
      * still opening.
      */
-    static RedisClient suitableClient(RedisClient client, @Nullable Duration connectTimeout) {
+    public static RedisClient suitableClient(RedisClient client, @Nullable Duration connectTimeout) {
         ClientOptions options = client.getOptions();
         if (areSuitable(options, connectTimeout)) {
             return client;
@@ -84,7 +84,7 @@ final class DriverSettings {
      * Returns a copy of the address with the given timeout. Lettuce applies that timeout to the whole handshake, but
      * applications choose it for their commands.
      */
-    static RedisURI address(RedisURI given, Duration timeout) {
+    public static RedisURI address(RedisURI given, Duration timeout) {
         RedisURI.Builder copy = RedisURI.builder(given);
         if (given.getSentinelMasterId() != null) {
             copy.withSentinelMasterId(given.getSentinelMasterId());

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -7,13 +7,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Forwards the pub/sub events of a connection with decoded channel names, for both plain and sharded channels. */
-final class ChannelEvents extends RedisPubSubAdapter<byte[], byte[]> {
+public final class ChannelEvents extends RedisPubSubAdapter<byte[], byte[]> {
 
     private final BiConsumer<String, byte[]> messages;
     private final Consumer<String> subscribed;
     private final Consumer<String> unsubscribed;
 
-    ChannelEvents(BiConsumer<String, byte[]> messages, Consumer<String> subscribed, Consumer<String> unsubscribed) {
+    public ChannelEvents(
+            BiConsumer<String, byte[]> messages, Consumer<String> subscribed, Consumer<String> unsubscribed) {
         this.messages = messages;
         this.subscribed = subscribed;
         this.unsubscribed = unsubscribed;

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  *
  * @param layout a digest of the identity, the configuration epoch and the slots of each server
  */
-record Primaries(String layout, List<Server> servers) {
+public record Primaries(String layout, List<Server> servers) {
 
     /** The line of {@code CLUSTER NODES} in which a server describes itself. */
     private record Claim(Server server, String id, String epoch, List<String> slots) {
@@ -50,7 +50,7 @@ record Primaries(String layout, List<Server> servers) {
     }
 
     /** Reads the primaries. The result fails while a slot migrates or has no known server. */
-    static CompletionStage<Primaries> read(Topology topology, Names names) {
+    public static CompletionStage<Primaries> read(Topology topology, Names names) {
         if (!names.isCluster()) {
             return topology.on(
                     names.slotOfSlotList(),

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import java.util.Collection;
 import java.util.List;
@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Combines and awaits concurrent requests. */
-final class Stages {
+public final class Stages {
 
     private static final Logger log = LoggerFactory.getLogger(Stages.class);
 
     private Stages() {}
 
     /** Sends one request for each item at once, and returns the replies in the order of the items. */
-    static <T, R> CompletionStage<List<R>> all(Collection<T> items, Function<T, CompletionStage<R>> request) {
+    public static <T, R> CompletionStage<List<R>> all(Collection<T> items, Function<T, CompletionStage<R>> request) {
         List<CompletableFuture<R>> sent = items.stream()
                 .map(request)
                 .map(CompletionStage::toCompletableFuture)
@@ -29,7 +29,7 @@ final class Stages {
     }
 
     /** Waits up to a second for the connections to close. The driver closes the rest at shutdown, but logs warnings. */
-    static void awaitBriefly(CompletableFuture<Void> closing) {
+    public static void awaitBriefly(CompletableFuture<Void> closing) {
         try {
             closing.get(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import java.time.Instant;
 import java.util.Map;
@@ -7,13 +7,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The topology of a single primary with a fixed address. */
-final class Standalone implements Topology {
+public final class Standalone implements Topology {
 
     private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final Server server;
 
-    Standalone(Server server) {
+    public Standalone(Server server) {
         this.server = server;
     }
 

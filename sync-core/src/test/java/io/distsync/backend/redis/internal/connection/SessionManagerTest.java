@@ -1,7 +1,8 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.redis.RedisTestCase;
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.tier.ServerTest;
