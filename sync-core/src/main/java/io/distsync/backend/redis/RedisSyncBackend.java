@@ -27,6 +27,7 @@ import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Versions;
+import io.distsync.backend.redis.internal.sentinel.SentinelTopology;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.internal.message.Text;

@@ -1,10 +1,10 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
-import io.distsync.backend.redis.SentinelReport.Address;
-import io.distsync.backend.redis.SentinelReport.Phase;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

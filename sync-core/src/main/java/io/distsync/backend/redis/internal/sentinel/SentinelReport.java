@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
 import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.RedisURI;

@@ -1,15 +1,15 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
-import static io.distsync.backend.redis.SentinelReport.Phase.PROMOTED;
-import static io.distsync.backend.redis.SentinelReport.Phase.PROMOTING;
-import static io.distsync.backend.redis.SentinelReport.Phase.STABLE;
+import static io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase.PROMOTED;
+import static io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase.PROMOTING;
+import static io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase.STABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.redis.SentinelReport.Address;
-import io.distsync.backend.redis.SentinelRule.NoReport;
-import io.distsync.backend.redis.SentinelRule.Primary;
-import io.distsync.backend.redis.SentinelRule.Verdict;
-import io.distsync.backend.redis.SentinelRule.Wait;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.NoReport;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Primary;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Verdict;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Wait;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

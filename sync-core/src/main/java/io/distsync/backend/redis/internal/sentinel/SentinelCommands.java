@@ -1,9 +1,9 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.output.ListOfMapsOutput;

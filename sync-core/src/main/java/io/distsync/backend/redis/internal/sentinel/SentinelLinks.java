@@ -1,8 +1,8 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
-import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
 import io.distsync.error.RejectedException;
 import io.lettuce.core.RedisURI;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
-import io.distsync.backend.redis.SentinelRule.Primary;
-import io.distsync.backend.redis.SentinelRule.Verdict;
-import io.distsync.backend.redis.SentinelRule.Wait;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.SessionManager;
 import io.distsync.backend.redis.internal.connection.Topology;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Primary;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Verdict;
+import io.distsync.backend.redis.internal.sentinel.SentinelRule.Wait;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.Mailbox;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * primary. During a failover, requests therefore fail as not applied, and the service retries them until their
  * deadline. The old primary accepts writes for another 10 s or more, so its replies cannot reveal a failover (ADR 0035).
  */
-final class SentinelTopology implements Topology {
+public final class SentinelTopology implements Topology {
 
     /*
      * Threads. Tasks of the mailbox make all state changes, and callers read the volatile fields. The mailbox runs on
@@ -73,7 +73,7 @@ final class SentinelTopology implements Topology {
      * @param address the sentinels, and the connection settings for the primary
      * @param onMove runs on the scheduler thread after the server was removed or replaced
      */
-    SentinelTopology(
+    public SentinelTopology(
             RedisClient client,
             RedisURI address,
             Function<RedisURI, Server> serverFactory,

@@ -1,13 +1,13 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.sentinel;
 
-import io.distsync.backend.redis.SentinelReport.Address;
-import io.distsync.backend.redis.SentinelReport.Phase;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.ServerSettings;
 import io.distsync.backend.redis.internal.connection.Session;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
+import io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.message.Text;
