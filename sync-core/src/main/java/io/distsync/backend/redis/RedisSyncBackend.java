@@ -10,6 +10,8 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.redis.internal.cache.CacheNames;
+import io.distsync.backend.redis.internal.cache.RedisCacheStore;
 import io.distsync.backend.redis.internal.connection.ClusterTopology;
 import io.distsync.backend.redis.internal.connection.ConcurrencyLimit;
 import io.distsync.backend.redis.internal.connection.Connector;

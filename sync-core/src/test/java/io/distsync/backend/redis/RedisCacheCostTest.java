@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Shared;
 import io.distsync.SyncService;
+import io.distsync.backend.redis.internal.cache.CacheNames;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;

@@ -10,6 +10,7 @@ import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Claim;
 import io.distsync.backend.CacheStore.Fill;
 import io.distsync.backend.CacheStore.Reply;
+import io.distsync.backend.redis.internal.cache.CacheNames;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.SyncCaches;
 import io.distsync.testsupport.redis.RedisServer;

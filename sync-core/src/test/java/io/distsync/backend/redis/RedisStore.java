@@ -6,9 +6,9 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.lettuce.core.RedisClient;
 
 /** A real Redis for the tests of one JVM. */
-final class RedisStore {
+public final class RedisStore {
 
-    static final Shared<RedisStore> SHARED = new Shared<>(RedisStore::new);
+    public static final Shared<RedisStore> SHARED = new Shared<>(RedisStore::new);
 
     private final RedisServer server = RedisServer.start(Durability.NONE);
     private final RedisClient driver = RedisFixture.driver();
@@ -17,7 +17,7 @@ final class RedisStore {
         return server;
     }
 
-    RedisClient driver() {
+    public RedisClient driver() {
         return driver;
     }
 

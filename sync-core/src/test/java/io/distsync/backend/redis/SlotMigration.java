@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 
 /** Moves a slot from its initial primary to the next one, with the steps of {@code redis-cli --cluster reshard}. */
-final class SlotMigration {
+public final class SlotMigration {
 
     private final List<RedisServer> masters;
     private final int sourceIndex;
     private final String slot;
 
-    SlotMigration(RedisCluster cluster, int slot) {
+    public SlotMigration(RedisCluster cluster, int slot) {
         this.masters = cluster.masters();
         this.sourceIndex = sourceIndex(cluster, slot);
         this.slot = String.valueOf(slot);
@@ -30,13 +30,13 @@ final class SlotMigration {
     }
 
     /** Marks the slot as migrating. All its keys are still on the source. */
-    void begin() {
+    public void begin() {
         target().call("CLUSTER", "SETSLOT", slot, "IMPORTING", id(source()));
         source().call("CLUSTER", "SETSLOT", slot, "MIGRATING", id(target()));
     }
 
     /** Moves one key; returns false if none is left. */
-    boolean moveKey() {
+    public boolean moveKey() {
         List<?> keys = (List<?>) Objects.requireNonNull(source().call("CLUSTER", "GETKEYSINSLOT", slot, "1"));
         if (keys.isEmpty()) {
             return false;
@@ -52,7 +52,7 @@ final class SlotMigration {
     }
 
     /** Moves the keys that are left and gives the slot to the target. */
-    void finish() {
+    public void finish() {
         while (moveKey()) {
             // Continues until the source has no keys.
         }

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.redis.internal.connection.Failures;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * therefore valid only within a window of positions. After a failed put, the next request of this node moves the stripe
  * past that window.
  */
-final class RedisCacheStore implements CacheStore {
+public final class RedisCacheStore implements CacheStore {
 
     /* Threads. Callers send requests, and driver threads complete them. All state is atomic. */
 
@@ -48,7 +48,7 @@ final class RedisCacheStore implements CacheStore {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable CacheFeed feed;
 
-    RedisCacheStore(
+    public RedisCacheStore(
             Topology topology,
             CacheNames names,
             ServerSettings settings,

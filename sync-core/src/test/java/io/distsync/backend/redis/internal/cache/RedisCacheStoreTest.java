@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +11,9 @@ import io.distsync.Shared;
 import io.distsync.SyncService;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
+import io.distsync.backend.redis.RedisStore;
+import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.backend.redis.SlotMigration;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.cache;
 
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.redis.internal.connection.Failures;

@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  * The Redis keys of caches. A stripe is {@code PREFIXcache:{TAG}}, and its entries append {@code :CACHE#ID}. Redis uses
  * only the first hash tag of a key, so braces in an id have no effect.
  */
-final class CacheNames {
+public final class CacheNames {
 
     /** Part of the stored format. Each stripe has a slot in its own 256th of the slot range. */
-    static final int STRIPES = 256;
+    public static final int STRIPES = 256;
 
     private final String[] names = new String[STRIPES];
     private final int[] slots = new int[STRIPES];
     private final Map<String, Integer> stripesByName = new HashMap<>();
 
     /** @param database the database number; names include it, because all databases share the channels */
-    CacheNames(String prefix, int database) {
+    public CacheNames(String prefix, int database) {
         for (int i = 0; stripesByName.size() < STRIPES; i++) {
             String tag = Integer.toString(i, Character.MAX_RADIX);
             int slot = SlotHash.getSlot(tag);
@@ -43,7 +43,7 @@ final class CacheNames {
     }
 
     /** Returns the key of a stripe, which is also its channel. */
-    byte[] stripe(int stripe) {
+    public byte[] stripe(int stripe) {
         return names[stripe].getBytes(US_ASCII);
     }
 

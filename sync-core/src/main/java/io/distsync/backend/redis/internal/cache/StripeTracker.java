@@ -1,4 +1,4 @@
-package io.distsync.backend.redis;
+package io.distsync.backend.redis.internal.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
