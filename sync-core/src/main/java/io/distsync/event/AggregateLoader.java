@@ -1,6 +1,10 @@
 package io.distsync.event;
 
 import io.distsync.error.UndecodableStateException;
+import io.distsync.event.internal.format.Deletion;
+import io.distsync.event.internal.format.Origin;
+import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.message.Text;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

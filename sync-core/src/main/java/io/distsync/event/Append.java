@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.Tail;
 import io.distsync.lease.Fence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

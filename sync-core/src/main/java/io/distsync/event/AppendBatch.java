@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.Chunk;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Limits;

@@ -6,6 +6,7 @@ import io.distsync.MapListener;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.event.internal.format.Totals;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.Cohort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

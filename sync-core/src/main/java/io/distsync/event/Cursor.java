@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.StoredEvent;
 import java.util.List;
 
 /** Reads events page by page, and proves that each page continues the previous page. Not thread-safe. */

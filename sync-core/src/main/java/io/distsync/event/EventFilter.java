@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.StoredEvent;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -9,6 +9,8 @@ import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.event.internal.format.EventId;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;

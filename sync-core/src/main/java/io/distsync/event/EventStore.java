@@ -9,6 +9,8 @@ import io.distsync.election.SyncElections;
 import io.distsync.error.RejectedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.event.internal.format.Keys;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.Joinable;

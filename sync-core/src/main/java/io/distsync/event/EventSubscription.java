@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.backend.Subscription;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;

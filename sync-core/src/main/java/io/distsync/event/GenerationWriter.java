@@ -3,6 +3,7 @@ package io.distsync.event;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.ProjectionStatus.FailedEvent;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;

@@ -11,6 +11,8 @@ import io.distsync.Versioned;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.event.internal.format.Binary;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.value.Mutability;

@@ -3,6 +3,7 @@ package io.distsync.event;
 import io.distsync.SyncTracing;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.service.RawTopic;
 import java.util.concurrent.CompletableFuture;

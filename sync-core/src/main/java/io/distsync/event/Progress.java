@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.event.ProjectionStatus.FailedEvent;
+import io.distsync.event.internal.format.Chunk;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.distsync.election.Leader;
 import io.distsync.election.SyncElections;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.Deque;

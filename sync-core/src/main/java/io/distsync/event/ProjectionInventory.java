@@ -11,6 +11,7 @@ import io.distsync.admin.StaleActionException;
 import io.distsync.backend.Entry;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;

@@ -1,6 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.SyncMap;
+import io.distsync.event.internal.format.Binary;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.event.AggregateLoader.Loaded;
+import io.distsync.event.internal.format.Origin;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;

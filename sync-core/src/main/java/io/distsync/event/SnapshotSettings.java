@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.UndecodableStateException;
+import io.distsync.event.internal.format.AggregateSnapshot;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.service.RawTopic;
 import java.lang.reflect.Type;

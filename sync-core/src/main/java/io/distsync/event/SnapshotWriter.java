@@ -2,6 +2,10 @@ package io.distsync.event;
 
 import io.distsync.error.RejectedException;
 import io.distsync.event.AggregateLoader.Loaded;
+import io.distsync.event.internal.format.AggregateSnapshot;
+import io.distsync.event.internal.format.Keys;
+import io.distsync.event.internal.format.Origin;
+import io.distsync.event.internal.format.TrimmedStream;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;

@@ -1,6 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.SyncMap;
+import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.event.internal.format.Deletion;
+import io.distsync.event.internal.format.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -7,6 +7,8 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
+import io.distsync.event.internal.format.Chunk;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.version.Version;

@@ -1,5 +1,7 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.Cohort;
+import io.distsync.event.internal.format.Tail;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -16,6 +16,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.format.Origin;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;

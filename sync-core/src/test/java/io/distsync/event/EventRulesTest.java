@@ -5,6 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.format.AggregateSnapshot;
+import io.distsync.event.internal.format.Chunk;
+import io.distsync.event.internal.format.Cohort;
+import io.distsync.event.internal.format.CohortPointer;
+import io.distsync.event.internal.format.EventId;
+import io.distsync.event.internal.format.IndexItem;
+import io.distsync.event.internal.format.Keys;
+import io.distsync.event.internal.format.Run;
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.version.Version;
 import java.sql.SQLException;
 import java.util.List;

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.format.Origin;
 import io.distsync.internal.service.RawTopic;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

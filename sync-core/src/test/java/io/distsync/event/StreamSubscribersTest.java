@@ -16,6 +16,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.distsync.Together;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;

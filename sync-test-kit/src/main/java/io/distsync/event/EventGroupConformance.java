@@ -9,6 +9,8 @@ import io.distsync.MapEntry;
 import io.distsync.SyncTracing;
 import io.distsync.backend.Selection;
 import io.distsync.event.Accounts.Noted;
+import io.distsync.event.internal.format.Cohort;
+import io.distsync.event.internal.format.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

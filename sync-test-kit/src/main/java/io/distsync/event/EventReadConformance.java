@@ -16,6 +16,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;

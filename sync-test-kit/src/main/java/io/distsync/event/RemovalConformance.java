@@ -12,6 +12,8 @@ import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
 import io.distsync.event.ProjectionStatus.State;
+import io.distsync.event.internal.format.IndexItem;
+import io.distsync.event.internal.format.Totals;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

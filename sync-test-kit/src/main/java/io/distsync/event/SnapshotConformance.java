@@ -12,6 +12,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.States.Balance;
 import io.distsync.event.States.Release;
+import io.distsync.event.internal.format.Origin;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;

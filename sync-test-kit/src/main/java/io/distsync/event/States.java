@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.format.AggregateSnapshot;
+import io.distsync.event.internal.format.Keys;
 import io.distsync.internal.service.RawTopic;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;

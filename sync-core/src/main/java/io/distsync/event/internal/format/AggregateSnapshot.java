@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.version.Version;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the name of the writer's aggregate type, if it has one. It is stored only after a shape
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-record AggregateSnapshot(
+public record AggregateSnapshot(
         String schema,
         long number,
         Version position,
@@ -23,12 +23,12 @@ record AggregateSnapshot(
         @Nullable String owner) {
 
     /** Returns the entry that replaces a snapshot. Unlike a deletion, it defeats a snapshot that is about to be written. */
-    static byte[] discarded() {
+    public static byte[] discarded() {
         return new byte[0];
     }
 
     /** Returns an entry without a state, which tells a trim that the stream is an aggregate. */
-    static byte[] placeholder() {
+    public static byte[] placeholder() {
         return Binary.encode(out -> {});
     }
 
@@ -58,11 +58,11 @@ record AggregateSnapshot(
     }
 
     /** Returns whether the writer and the reader both have an aggregate type, and the types differ. */
-    boolean isForeignTo(@Nullable String reader) {
+    public boolean isForeignTo(@Nullable String reader) {
         return owner != null && reader != null && !owner.equals(reader);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Binary.encode(state.length + 128, out -> {
             out.writeText(schema);
             out.writeNumber(number);

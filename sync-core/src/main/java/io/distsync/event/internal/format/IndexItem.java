@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.MapEntry;
 import io.distsync.version.Version;
@@ -13,13 +13,13 @@ import java.util.Map;
  * @param size the estimated memory of the chunk
  * @param index the version of the index entry
  */
-record IndexItem(String key, int events, int size, long revision, Version index) {
+public record IndexItem(String key, int events, int size, long revision, Version index) {
 
     /** The approximate memory that a store needs for an entry in addition to its key and value. */
-    static final int ENTRY_OVERHEAD = 300;
+    public static final int ENTRY_OVERHEAD = 300;
 
     /** Estimates the memory of a chunk. A shared chunk also accounts for the pointers that start with it. */
-    static int sizeOf(String key, List<Run> runs) {
+    public static int sizeOf(String key, List<Run> runs) {
         boolean shared = Keys.isOfCohort(key);
         boolean startsCohort = shared && Keys.numberOf(key) == 0;
         int size = (startsCohort ? 3 : 1) * sizeOfEntry(key); // includes the cohort and its seal
@@ -35,11 +35,11 @@ record IndexItem(String key, int events, int size, long revision, Version index)
     }
 
     /** Redis holds a key four times: in two hash fields, in the sorted set of keys, and in the index entry. */
-    static int sizeOfEntry(String key) {
+    public static int sizeOfEntry(String key) {
         return ENTRY_OVERHEAD + 4 * key.length();
     }
 
-    static byte[] encode(Map<String, List<Run>> chunks) {
+    public static byte[] encode(Map<String, List<Run>> chunks) {
         return Binary.encode(out -> {
             out.writeByte(chunks.size());
             for (Map.Entry<String, List<Run>> chunk : chunks.entrySet()) {
@@ -50,7 +50,7 @@ record IndexItem(String key, int events, int size, long revision, Version index)
         });
     }
 
-    static List<IndexItem> of(MapEntry<byte[]> entry) {
+    public static List<IndexItem> of(MapEntry<byte[]> entry) {
         Version index = entry.versioned().version();
         return Binary.decode(entry.key(), entry.value(), in -> {
             List<IndexItem> items = new ArrayList<>();
@@ -66,7 +66,7 @@ record IndexItem(String key, int events, int size, long revision, Version index)
         });
     }
 
-    boolean refersTo(Chunk chunk) {
+    public boolean refersTo(Chunk chunk) {
         return Chunk.revisionOf(chunk.end()) == revision
                 && chunk.end().epoch() == index.epoch()
                 && Chunk.countEvents(chunk.runs()) == events;

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
@@ -22,16 +22,16 @@ import java.util.stream.Collectors;
  * @param contents for each chunk, a length in bytes and then bits: each member has a 1 for each of its events, followed by a 0
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-record Cohort(String key, Version version, int members, int chunks, byte[] contents) {
+public record Cohort(String key, Version version, int members, int chunks, byte[] contents) {
 
     /** The numbers that a stream has in a chunk. */
-    record Extent(int chunk, long first, long last) {}
+    public record Extent(int chunk, long first, long last) {}
 
-    static Cohort create() {
+    public static Cohort create() {
         return new Cohort(Keys.cohort(UUID.randomUUID()), Version.ABSENT, 0, 0, new byte[0]);
     }
 
-    static Cohort of(String key, Versioned<byte[]> stored) {
+    public static Cohort of(String key, Versioned<byte[]> stored) {
         return Binary.decode(
                 key,
                 stored.value(),
@@ -39,7 +39,7 @@ record Cohort(String key, Version version, int members, int chunks, byte[] conte
     }
 
     /** Reads the existing cohorts of the pointers among the entries, by key. */
-    static Map<String, Cohort> read(SyncMap<byte[]> map, List<MapEntry<byte[]>> entries) {
+    public static Map<String, Cohort> read(SyncMap<byte[]> map, List<MapEntry<byte[]>> entries) {
         List<String> keys = entries.stream()
                 .filter(CohortPointer::matches)
                 .map(entry -> CohortPointer.of(entry).cohort())
@@ -51,11 +51,11 @@ record Cohort(String key, Version version, int members, int chunks, byte[] conte
                         .collect(Collectors.toMap(MapEntry::key, entry -> of(entry.key(), entry.versioned())));
     }
 
-    static void seal(CommitBuilder<byte[]> commit, String key) {
+    public static void seal(CommitBuilder<byte[]> commit, String key) {
         commit.put(Keys.seal(key), new byte[0]);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Binary.encode(out -> {
             out.writeByte(members);
             out.writeByte(chunks);
@@ -63,12 +63,12 @@ record Cohort(String key, Version version, int members, int chunks, byte[] conte
         });
     }
 
-    Cohort at(Version written) {
+    public Cohort at(Version written) {
         return new Cohort(key, written, members, chunks, contents);
     }
 
     /** Returns the cohort with a further chunk, in which each member has the given number of events. */
-    Cohort withChunk(int[] counts) {
+    public Cohort withChunk(int[] counts) {
         BitSet bits = new BitSet(counts.length + Chunk.MAX_EVENTS);
         int next = 0;
         for (int count : counts) {
@@ -85,7 +85,7 @@ record Cohort(String key, Version version, int members, int chunks, byte[] conte
     }
 
     /** Locates the events of a member that has joined with the given number. */
-    List<Extent> extents(int member, long first) {
+    public List<Extent> extents(int member, long first) {
         return Binary.parse(key, contents, in -> {
             List<Extent> extents = new ArrayList<>();
             long next = first;

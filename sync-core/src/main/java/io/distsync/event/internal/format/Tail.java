@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the entry
  * @param shared {@code null} for a chunk
  */
-record Tail(
+public record Tail(
         long first, long number, Version version, @Nullable Shared shared) {
 
     /** The tail of a new stream. Number 0 is absent until the stream is trimmed. */
-    static final Tail EMPTY = new Tail(0, 0, Version.ABSENT, null);
+    public static final Tail EMPTY = new Tail(0, 0, Version.ABSENT, null);
 
     /** A {@link CohortPointer} and the version of its cohort. */
-    record Shared(String cohort, int member, Version cohortVersion) {}
+    public record Shared(String cohort, int member, Version cohortVersion) {}
 
-    static Selection selection(String stream) {
+    public static Selection selection(String stream) {
         return Selection.last(Keys.stream(stream), 1);
     }
 
     /** Returns {@code null} if the selected entry is a pointer whose cohort is not among the given cohorts. */
-    static @Nullable Tail of(MapPage<byte[]> selected, Map<String, Cohort> cohorts) {
+    public static @Nullable Tail of(MapPage<byte[]> selected, Map<String, Cohort> cohorts) {
         return selected.entries().isEmpty() ? EMPTY : of(selected.entries().get(0), cohorts);
     }
 
-    static @Nullable Tail of(MapEntry<byte[]> entry, Map<String, Cohort> cohorts) {
+    public static @Nullable Tail of(MapEntry<byte[]> entry, Map<String, Cohort> cohorts) {
         if (!CohortPointer.matches(entry)) {
             return Chunk.of(entry).tail();
         }
@@ -54,14 +54,14 @@ record Tail(
     }
 
     /** Returns whether this is the tail of a member in exactly this version of the cohort. */
-    boolean isIn(Cohort cohort) {
+    public boolean isIn(Cohort cohort) {
         return shared != null
                 && shared.cohort().equals(cohort.key())
                 && shared.cohortVersion().equals(cohort.version());
     }
 
     /** Returns the tail of a member after only other members have extended the cohort. */
-    Tail in(Cohort cohort) {
+    public Tail in(Cohort cohort) {
         return isIn(cohort)
                 ? this
                 : new Tail(

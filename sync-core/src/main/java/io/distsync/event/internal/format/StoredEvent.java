@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** An encoded event or its tombstone. The tombstone of an erased event keeps the id, and that of a trimmed event is empty. */
 @SuppressWarnings("ArrayRecordComponent") // the arrays are never modified or compared
-record StoredEvent(String stream, long number, Version position, byte[] encoded) {
+public record StoredEvent(String stream, long number, Version position, byte[] encoded) {
 
     private static final byte LIVE = 'L';
     private static final byte ERASED = 'E';
@@ -16,13 +16,13 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
     private static final byte COMMANDED = 'C';
 
     /** The parts of an event that a redaction replaces, and the time at which they were created. */
-    record Content(String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
+    public record Content(String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
 
-    static byte[] appended(EventId id, Content content) {
+    public static byte[] appended(EventId id, Content content) {
         return encode(LIVE, id, content.epochMillis(), content);
     }
 
-    static byte[] commanded(EventId id, Content content) {
+    public static byte[] commanded(EventId id, Content content) {
         return encode(COMMANDED, id, content.epochMillis(), content);
     }
 
@@ -41,52 +41,52 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
         });
     }
 
-    record Body(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
+    public record Body(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
 
     /** Returns this event with another content. It keeps its id, and also its time unless it was erased. */
-    byte[] with(Content content) {
+    public byte[] with(Content content) {
         long epochMillis = isLive() ? body().epochMillis() : content.epochMillis();
         return encode(isCommanded() ? COMMANDED : LIVE, new EventId.Chosen(id()), epochMillis, content);
     }
 
-    byte[] erased() {
+    public byte[] erased() {
         return Binary.encode(out -> {
             out.writeByte(ERASED);
             out.writeText(id());
         });
     }
 
-    byte[] trimmed() {
+    public byte[] trimmed() {
         return new byte[0];
     }
 
-    boolean isTrimmed() {
+    public boolean isTrimmed() {
         return encoded.length == 0;
     }
 
     /** Counts a malformed event as live, so a reader fails instead of omitting it. */
-    boolean isLive() {
+    public boolean isLive() {
         return !isTrimmed() && (encoded.length < 2 || encoded[1] != ERASED);
     }
 
-    boolean isCommanded() {
+    public boolean isCommanded() {
         return encoded.length > 1 && encoded[1] == COMMANDED;
     }
 
     /** Returns the id, which is empty for a trimmed event. */
-    String id() {
+    public String id() {
         return isTrimmed() ? "" : Binary.decode(stream, encoded, StoredEvent::readId);
     }
 
     /** Returns the type name of a live event, without copying its data. */
-    String type() {
+    public String type() {
         return Binary.decode(stream, encoded, in -> {
             readId(in);
             return in.readText();
         });
     }
 
-    Body body() {
+    public Body body() {
         return Binary.decode(stream, encoded, in -> {
             String id = readId(in);
             String type = in.readText();

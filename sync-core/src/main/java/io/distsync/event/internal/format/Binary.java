@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.message.Text;
@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Writes and reads the binary values of an event store. Each value starts with the number of its layout. */
-final class Binary {
+public final class Binary {
 
     private static final int LAYOUT = 2;
 
     private Binary() {}
 
-    static byte[] encode(Consumer<Output> encoder) {
+    public static byte[] encode(Consumer<Output> encoder) {
         return encode(128, encoder);
     }
 
@@ -28,7 +28,7 @@ final class Binary {
         return Arrays.copyOf(out.bytes, out.size);
     }
 
-    static <T> T decode(String key, byte[] value, Function<Input, T> decoder) {
+    public static <T> T decode(String key, byte[] value, Function<Input, T> decoder) {
         return parse(key, value, in -> {
             int layout = in.readUnsignedByte();
             if (layout != LAYOUT) {
@@ -53,7 +53,7 @@ final class Binary {
     }
 
     /** A growing buffer. Unlike the streams of the JDK, it does not lock for each byte. */
-    static final class Output {
+    public static final class Output {
 
         private static final int MAX_NUMBER_BYTES = 10;
         private static final int MAX_CHAR_BYTES = 3;
@@ -65,7 +65,7 @@ final class Binary {
             bytes = new byte[capacity];
         }
 
-        void writeByte(int value) {
+        public void writeByte(int value) {
             reserve(1);
             bytes[size++] = (byte) value;
         }
@@ -77,7 +77,7 @@ final class Binary {
         }
 
         /** Writes seven bits per byte, the lowest first. The top bit announces a further byte. */
-        void writeNumber(long value) {
+        public void writeNumber(long value) {
             reserve(MAX_NUMBER_BYTES);
             size = putNumber(bytes, size, value);
         }
@@ -93,7 +93,7 @@ final class Binary {
         }
 
         /** Writes the length and each UTF-16 code unit as numbers, which preserves unpaired surrogates. */
-        void writeText(String text) {
+        public void writeText(String text) {
             writeNumber(text.length());
             reserve(MAX_CHAR_BYTES * text.length());
             int next = size;
@@ -124,13 +124,13 @@ final class Binary {
     }
 
     /** Reads the values of an {@link Output}. */
-    record Input(ByteBuffer buffer) {
+    public record Input(ByteBuffer buffer) {
 
         boolean hasRemaining() {
             return buffer.hasRemaining();
         }
 
-        int readUnsignedByte() {
+        public int readUnsignedByte() {
             return buffer.get() & 0xFF;
         }
 
@@ -138,7 +138,7 @@ final class Binary {
             return buffer.getLong();
         }
 
-        long readNumber() {
+        public long readNumber() {
             long value = 0;
             for (int shift = 0; ; shift += 7) {
                 byte next = buffer.get();
@@ -158,7 +158,7 @@ final class Binary {
             return (int) length;
         }
 
-        String readText() {
+        public String readText() {
             char[] text = new char[readLength()];
             for (int i = 0; i < text.length; i++) {
                 text[i] = (char) readNumber();

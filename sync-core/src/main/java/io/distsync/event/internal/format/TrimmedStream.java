@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.MapEntry;
 import java.util.List;
@@ -7,16 +7,16 @@ import java.util.List;
  * The entry with number 0, which proves that a trimmed stream exists. It is a chunk without events. In place of a previous
  * number, it records the size that the event store counts for the remains of the stream. Release 7b9415ca counts nothing.
  */
-final class TrimmedStream {
+public final class TrimmedStream {
 
     private TrimmedStream() {}
 
-    static String key(String stream) {
+    public static String key(String stream) {
         return Keys.chunk(stream, 0);
     }
 
     /** Estimates what a trim leaves: this entry, the last trimmed entry and the snapshot that replaces the events. */
-    static long remainingBytes(Origin origin) {
+    public static long remainingBytes(Origin origin) {
         long entries = 2L * IndexItem.sizeOfEntry(key(origin.stream()));
         return origin.marksAggregate()
                 ? entries
@@ -25,11 +25,11 @@ final class TrimmedStream {
                 : entries;
     }
 
-    static byte[] encode(String stream, long countedBytes) {
+    public static byte[] encode(String stream, long countedBytes) {
         return Chunk.encode(key(stream), null, List.of(new Run(stream, 0, countedBytes, List.of())));
     }
 
-    static long countedBytes(MapEntry<byte[]> entry) {
+    public static long countedBytes(MapEntry<byte[]> entry) {
         return Chunk.of(entry).runs().get(0).previous();
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the entry
  * @param end the position of the last event
  */
-record Chunk(String key, Version version, Version end, List<Run> runs) {
+public record Chunk(String key, Version version, Version end, List<Run> runs) {
 
     /** Stored checkpoints depend on this value. */
-    static final int MAX_EVENTS = 64;
+    public static final int MAX_EVENTS = 64;
 
     /** The size at which a stream's own chunk takes no further event. */
-    static final int FULL_BYTES = 16 * 1024;
+    public static final int FULL_BYTES = 16 * 1024;
 
     /** Encodes a chunk. The end is {@code null} for a new chunk, whose version determines its positions. */
-    static byte[] encode(String key, @Nullable Version end, List<Run> runs) {
+    public static byte[] encode(String key, @Nullable Version end, List<Run> runs) {
         boolean shared = Keys.isOfCohort(key);
         return Binary.encode(IndexItem.sizeOf(key, runs), out -> {
             out.writeByte(end == null ? 0 : 1);
@@ -51,7 +51,7 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
         });
     }
 
-    static Chunk of(MapEntry<byte[]> entry) {
+    public static Chunk of(MapEntry<byte[]> entry) {
         String key = entry.key();
         boolean shared = Keys.isOfCohort(key);
         Version version = entry.versioned().version();
@@ -73,7 +73,7 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
     }
 
     /** Reads the chunks that exist. After a failover, a pointer can have the key of a lost chunk. */
-    static List<Chunk> read(SyncMap<byte[]> map, List<String> keys) {
+    public static List<Chunk> read(SyncMap<byte[]> map, List<String> keys) {
         return keys.isEmpty()
                 ? List.of()
                 : map.read(Selection.keys(keys)).entries().stream()
@@ -82,12 +82,12 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
                         .toList();
     }
 
-    static Version position(Version origin, long laterEvents) {
+    public static Version position(Version origin, long laterEvents) {
         return new Version(origin.epoch(), origin.revision() * MAX_EVENTS - laterEvents, origin.link());
     }
 
     /** Returns the original revision of the chunk that holds the position. */
-    static long revisionOf(Version position) {
+    public static long revisionOf(Version position) {
         return -Math.floorDiv(-position.revision(), MAX_EVENTS);
     }
 
@@ -100,11 +100,11 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
     }
 
     /** Describes a stream's own chunk. */
-    Tail tail() {
+    public Tail tail() {
         return new Tail(runs.get(0).first(), runs.get(0).last(), version, null);
     }
 
-    boolean holds(Version position) {
+    public boolean holds(Version position) {
         long laterEvents = end.revision() - position.revision();
         return laterEvents >= 0
                 && laterEvents < countEvents(runs)
@@ -115,11 +115,11 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
         return new Version(end.epoch(), end.revision() - laterEvents, end.link());
     }
 
-    List<StoredEvent> events() {
+    public List<StoredEvent> events() {
         return select(stream -> true);
     }
 
-    List<StoredEvent> eventsOf(String stream) {
+    public List<StoredEvent> eventsOf(String stream) {
         return select(stream::equals);
     }
 
@@ -142,12 +142,12 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
     }
 
     /** Estimates the memory of this chunk. */
-    int size() {
+    public int size() {
         return IndexItem.sizeOf(key, runs);
     }
 
     /** Replaces the selected events, provided that this entry is unchanged. Returns the growth of its {@link #size}. */
-    long rewrite(
+    public long rewrite(
             CommitBuilder<byte[]> commit, Predicate<StoredEvent> selected, Function<StoredEvent, byte[]> replacement) {
         List<Run> changed = new ArrayList<>();
         for (Run run : runs) {

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.MapEntry;
 
@@ -8,23 +8,23 @@ import io.distsync.MapEntry;
  * @param cohort the key of the cohort
  * @param member the number that identifies the stream within the cohort
  */
-record CohortPointer(String cohort, int member) {
+public record CohortPointer(String cohort, int member) {
 
     /** A chunk has 0 or 1 in this place. */
     private static final byte TAG = 'M';
 
-    static boolean matches(MapEntry<byte[]> entry) {
+    public static boolean matches(MapEntry<byte[]> entry) {
         return entry.value().length > 1 && entry.value()[1] == TAG;
     }
 
-    static CohortPointer of(MapEntry<byte[]> entry) {
+    public static CohortPointer of(MapEntry<byte[]> entry) {
         return Binary.decode(entry.key(), entry.value(), in -> {
             in.readUnsignedByte(); // the tag
             return new CohortPointer(in.readText(), in.readUnsignedByte());
         });
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Binary.encode(out -> {
             out.writeByte(TAG);
             out.writeText(cohort);

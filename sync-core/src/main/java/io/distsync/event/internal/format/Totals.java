@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
@@ -11,13 +11,13 @@ import java.util.List;
  *
  * @param freedBytes the size that the trimmed events had when they were appended, less the {@link Keys#RESIZED} bytes
  */
-record Totals(long appendedBytes, long freedBytes, long lastRevision) {
+public record Totals(long appendedBytes, long freedBytes, long lastRevision) {
 
-    static final Totals EMPTY = new Totals(0, 0, 0);
-    static final List<String> KEYS = List.of(Keys.APPENDED, Keys.TRIMMED, Keys.RESIZED);
-    static final Selection SELECTION = Selection.keys(KEYS);
+    public static final Totals EMPTY = new Totals(0, 0, 0);
+    public static final List<String> KEYS = List.of(Keys.APPENDED, Keys.TRIMMED, Keys.RESIZED);
+    public static final Selection SELECTION = Selection.keys(KEYS);
 
-    static Totals of(List<MapEntry<byte[]>> entries) {
+    public static Totals of(List<MapEntry<byte[]>> entries) {
         Totals totals = EMPTY;
         for (MapEntry<byte[]> entry : entries) {
             totals = switch (entry.key()) {
@@ -30,14 +30,14 @@ record Totals(long appendedBytes, long freedBytes, long lastRevision) {
     }
 
     /** Adds the growth that a removal causes, which is usually negative. */
-    static void resize(CommitBuilder<byte[]> commit, long growth) {
+    public static void resize(CommitBuilder<byte[]> commit, long growth) {
         if (growth != 0) {
             commit.add(Keys.RESIZED, growth);
         }
     }
 
     /** Applies a new value of {@link Keys#APPENDED}, which follows the last chunk and the index entry. */
-    Totals afterAppend(Versioned<byte[]> appended) {
+    public Totals afterAppend(Versioned<byte[]> appended) {
         return new Totals(
                 Binary.sum(appended.value()), freedBytes, appended.version().revision() - 2);
     }
@@ -47,7 +47,7 @@ record Totals(long appendedBytes, long freedBytes, long lastRevision) {
     }
 
     /** A trim by release 7b9415ca frees the original size of an erased event again, so the sum can be too low. */
-    long bytes() {
+    public long bytes() {
         return Math.max(0, appendedBytes - freedBytes);
     }
 }

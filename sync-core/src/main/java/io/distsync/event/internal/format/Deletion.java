@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
@@ -11,21 +11,21 @@ import io.distsync.version.Version;
  * @param position the position of that event
  * @param version the version of the entry
  */
-record Deletion(long number, Version position, Version version) {
+public record Deletion(long number, Version position, Version version) {
 
     static final Deletion NONE = new Deletion(0, Version.ABSENT, Version.ABSENT);
 
-    static Deletion of(String key, Versioned<byte[]> stored) {
+    public static Deletion of(String key, Versioned<byte[]> stored) {
         return Binary.decode(
                 key, stored.value(), in -> new Deletion(in.readNumber(), in.readVersion(), stored.version()));
     }
 
-    static Deletion read(SyncMap<byte[]> map, String stream) {
+    public static Deletion read(SyncMap<byte[]> map, String stream) {
         String key = Keys.deletion(stream);
         return map.get(key).map(stored -> of(key, stored)).orElse(NONE);
     }
 
-    static byte[] encode(StoredEvent last) {
+    public static byte[] encode(StoredEvent last) {
         return Binary.encode(out -> {
             out.writeNumber(last.number());
             out.writeVersion(last.position());

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
@@ -10,19 +10,19 @@ import io.distsync.version.Version;
  * @param position the position of the last trimmed event
  * @param freedBytes the size of all trimmed events
  */
-record TrimMark(Version position, long freedBytes) {
+public record TrimMark(Version position, long freedBytes) {
 
-    static final TrimMark NONE = new TrimMark(Version.ABSENT, 0);
+    public static final TrimMark NONE = new TrimMark(Version.ABSENT, 0);
 
-    static TrimMark of(Versioned<byte[]> stored) {
+    public static TrimMark of(Versioned<byte[]> stored) {
         return Binary.decode(Keys.TRIMMED, stored.value(), in -> new TrimMark(in.readVersion(), in.readNumber()));
     }
 
-    static TrimMark read(SyncMap<byte[]> map) {
+    public static TrimMark read(SyncMap<byte[]> map) {
         return map.get(Keys.TRIMMED).map(TrimMark::of).orElse(NONE);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Binary.encode(out -> {
             out.writeVersion(position);
             out.writeNumber(freedBytes);

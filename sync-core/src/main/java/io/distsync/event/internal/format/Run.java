@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import java.util.List;
 
@@ -8,16 +8,16 @@ import java.util.List;
  * @param first the number of the first event
  * @param previous the number in the key of the stream's previous entry, 0 if there is none, or {@link #CONTINUED}
  */
-record Run(String stream, long first, long previous, List<byte[]> events) {
+public record Run(String stream, long first, long previous, List<byte[]> events) {
 
     /** Marks a run that adds no entry to its stream, because the stream already has a {@link CohortPointer}. */
-    static final long CONTINUED = -1;
+    public static final long CONTINUED = -1;
 
-    long last() {
+    public long last() {
         return first + events.size() - 1;
     }
 
-    boolean startsEntry() {
+    public boolean startsEntry() {
         return previous != CONTINUED;
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import io.distsync.MapEntry;
 import io.distsync.SyncMap;
@@ -12,21 +12,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The two entries that determine where the replay of a stream starts: its snapshot entry and its {@link Deletion}. */
-record Origin(String stream, Versioned<byte[]> snapshotEntry, Deletion deletion) {
+public record Origin(String stream, Versioned<byte[]> snapshotEntry, Deletion deletion) {
 
     private static final Versioned<byte[]> NO_ENTRY = new Versioned<>(new byte[0], Version.ABSENT, false);
 
     /** Returns the origin of a stream that has neither entry. */
-    static Origin none(String stream) {
+    public static Origin none(String stream) {
         return new Origin(stream, NO_ENTRY, Deletion.NONE);
     }
 
-    static Origin read(SyncMap<byte[]> map, String stream) {
+    public static Origin read(SyncMap<byte[]> map, String stream) {
         return read(map, List.of(stream)).get(0);
     }
 
     /** Reads the origins at a single point in time, in the order of the streams. */
-    static List<Origin> read(SyncMap<byte[]> map, List<String> streams) {
+    public static List<Origin> read(SyncMap<byte[]> map, List<String> streams) {
         if (streams.isEmpty()) {
             return List.of();
         }
@@ -47,22 +47,21 @@ record Origin(String stream, Versioned<byte[]> snapshotEntry, Deletion deletion)
     }
 
     /** Returns the snapshot, unless it is discarded, malformed or not newer than the deletion. */
-    @Nullable
-    AggregateSnapshot snapshot() {
+    public @Nullable AggregateSnapshot snapshot() {
         AggregateSnapshot snapshot = AggregateSnapshot.of(Keys.snapshot(stream), snapshotEntry.value());
         return snapshot != null && snapshot.number() > deletion.number() ? snapshot : null;
     }
 
-    boolean holdsState() {
+    public boolean holdsState() {
         return AggregateSnapshot.holdsState(snapshotEntry.value());
     }
 
     /** Returns whether the stream has a snapshot or a {@linkplain AggregateSnapshot#placeholder placeholder}. */
-    boolean marksAggregate() {
+    public boolean marksAggregate() {
         return snapshotEntry.value().length > 0;
     }
 
-    boolean hasSameVersions(Origin other) {
+    public boolean hasSameVersions(Origin other) {
         return snapshotEntry.version().equals(other.snapshotEntry.version()) && deletion.equals(other.deletion);
     }
 }

@@ -1,9 +1,9 @@
-package io.distsync.event;
+package io.distsync.event.internal.format;
 
 import java.util.UUID;
 
 /** The id of a new event. A generated id is stored as an empty text and 16 bytes. */
-sealed interface EventId {
+public sealed interface EventId {
 
     void writeTo(Binary.Output out);
 
