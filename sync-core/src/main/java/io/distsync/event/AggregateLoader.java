@@ -5,6 +5,8 @@ import io.distsync.event.internal.format.Deletion;
 import io.distsync.event.internal.format.Origin;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Tail;
+import io.distsync.event.internal.read.StoreCursor;
+import io.distsync.event.internal.read.StreamCursor;
 import io.distsync.internal.message.Text;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,6 +9,8 @@ import io.distsync.event.AggregateLoader.Loaded;
 import io.distsync.event.internal.format.AggregateSnapshot;
 import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.Origin;
+import io.distsync.event.internal.read.Receipt;
+import io.distsync.event.internal.read.StreamReader;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Joinable;

@@ -6,6 +6,7 @@ import io.distsync.backend.Check;
 import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.Tail;
+import io.distsync.event.internal.read.Receipt;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import java.util.ArrayList;

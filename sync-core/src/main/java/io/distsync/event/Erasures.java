@@ -10,6 +10,7 @@ import io.distsync.event.internal.format.Origin;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Totals;
 import io.distsync.event.internal.format.TrimmedStream;
+import io.distsync.event.internal.read.StreamReader;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;

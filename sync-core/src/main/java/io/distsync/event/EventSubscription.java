@@ -3,6 +3,8 @@ package io.distsync.event;
 import io.distsync.backend.Subscription;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.Cursor;
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;

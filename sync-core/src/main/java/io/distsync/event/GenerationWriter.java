@@ -4,6 +4,8 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.Receipt;
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;

@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.error.SyncException;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.Positions;
 import io.distsync.version.Version;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

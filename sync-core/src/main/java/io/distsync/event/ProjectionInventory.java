@@ -12,6 +12,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.event.internal.format.Keys;
+import io.distsync.event.internal.read.Lag;
 import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.read.Positions;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;

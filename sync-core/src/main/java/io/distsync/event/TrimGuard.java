@@ -4,6 +4,8 @@ import io.distsync.error.RejectedException;
 import io.distsync.event.internal.format.AggregateSnapshot;
 import io.distsync.event.internal.format.Origin;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.StoreCursor;
+import io.distsync.event.internal.read.StreamReader;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;

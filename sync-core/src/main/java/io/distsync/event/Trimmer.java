@@ -14,6 +14,7 @@ import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Totals;
 import io.distsync.event.internal.format.TrimMark;
 import io.distsync.event.internal.format.TrimmedStream;
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.util.HashMap;

@@ -17,6 +17,8 @@ import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
 import io.distsync.event.internal.format.Keys;
+import io.distsync.event.internal.read.Cursor;
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;

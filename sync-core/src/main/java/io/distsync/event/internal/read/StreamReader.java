@@ -1,9 +1,10 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.Chunk;
 import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.CohortPointer;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the chunks of one stream. It reads the entries of the stream, and follows pointers to shared chunks. */
-record StreamReader(SyncMap<byte[]> map, String stream) {
+public record StreamReader(SyncMap<byte[]> map, String stream) {
 
     private static final int MAX_PAGE_CHUNKS = 64;
 
@@ -37,17 +38,17 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
      *
      * @param entry the entry of the stream that leads to the chunk
      */
-    record Slice(Tail entry, Chunk chunk, List<StoredEvent> events) {
+    public record Slice(Tail entry, Chunk chunk, List<StoredEvent> events) {
 
-        Optional<StoredEvent> event(long number) {
+        public Optional<StoredEvent> event(long number) {
             return events.stream().filter(event -> event.number() == number).findAny();
         }
     }
 
     /** Chunks that were read at a single point in time. */
-    record Page(List<Slice> slices, boolean more) {}
+    public record Page(List<Slice> slices, boolean more) {}
 
-    long version() {
+    public long version() {
         return entryAt(Long.MAX_VALUE).number();
     }
 
@@ -57,7 +58,7 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
     }
 
     /** Reads the chunks that start at or before the number, newest first. */
-    Page backwards(long number, int limit) {
+    public Page backwards(long number, int limit) {
         int chunks = Math.min(limit, MAX_PAGE_CHUNKS);
         return resolve(
                 () -> entriesThrough(number, chunks),

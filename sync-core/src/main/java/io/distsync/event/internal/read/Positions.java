@@ -1,8 +1,9 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.Chunk;
 import io.distsync.event.internal.format.IndexItem;
 import io.distsync.event.internal.format.Keys;
@@ -14,13 +15,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Finds positions by reading the index of an event store backwards. */
-record Positions(String store, SyncMap<byte[]> map) {
+public record Positions(String store, SyncMap<byte[]> map) {
 
     /** The limit for how much older an event can appear than an earlier one, through retries and different clocks. */
-    static final Duration DISORDER = Duration.ofMinutes(1);
+    public static final Duration DISORDER = Duration.ofMinutes(1);
 
     /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
-    Version last() {
+    public Version last() {
         Version missing = Version.ABSENT;
         while (true) {
             List<MapEntry<byte[]>> index =
@@ -46,7 +47,7 @@ record Positions(String store, SyncMap<byte[]> map) {
      *
      * @param limit accepts an event that the result must not precede
      */
-    Version before(long epochMillis, Predicate<StoredEvent> limit) {
+    public Version before(long epochMillis, Predicate<StoredEvent> limit) {
         Version start = Version.ABSENT;
         boolean searching = true;
         String after = null;

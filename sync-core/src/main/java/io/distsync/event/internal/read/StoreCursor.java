@@ -1,8 +1,9 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.Chunk;
 import io.distsync.event.internal.format.IndexItem;
 import io.distsync.event.internal.format.Keys;
@@ -21,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Reads all events in the order of their positions. Each read also fetches the anchor, which is the chunk of the last
  * returned event. If the anchor still holds that position, its link proves that the earlier history is unchanged.
  */
-final class StoreCursor implements Cursor {
+public final class StoreCursor implements Cursor {
 
     // Small pages keep the other clients of a Redis server responsive.
-    static final int MAX_PAGE_EVENTS = 500;
+    public static final int MAX_PAGE_EVENTS = 500;
     private static final int MAX_PAGE_CHUNKS = 250;
     private static final int MAX_PAGE_BYTES = 256 * 1024;
     private static final int MAX_INDEX_ENTRIES = 64;
@@ -38,14 +39,14 @@ final class StoreCursor implements Cursor {
     private boolean atEnd;
 
     /** Starts after the position of an event. {@link Version#ABSENT} starts with the oldest retained event. */
-    StoreCursor(SyncMap<byte[]> map, Version after) {
+    public StoreCursor(SyncMap<byte[]> map, Version after) {
         this.map = map;
         this.atOldest = after.isAbsent();
         this.position = after;
     }
 
     /** Returns a cursor for which {@link Version#ABSENT} means the first event ever, so it fails if that event was trimmed. */
-    static StoreCursor strict(SyncMap<byte[]> map, Version after) {
+    public static StoreCursor strict(SyncMap<byte[]> map, Version after) {
         StoreCursor cursor = new StoreCursor(map, after);
         cursor.atOldest = false;
         return cursor;
@@ -91,17 +92,17 @@ final class StoreCursor implements Cursor {
     }
 
     /** Returns the position after which the next read starts. */
-    Version position() {
+    public Version position() {
         return position;
     }
 
     /** Reads whether events after the position were trimmed. */
-    boolean isOvertakenByTrim() {
+    public boolean isOvertakenByTrim() {
         return TrimMark.read(map).position().isNewerThan(position);
     }
 
     /** Returns the chunks of the last read in their order, including its anchor. */
-    Map<IndexItem, Chunk> lastPage() {
+    public Map<IndexItem, Chunk> lastPage() {
         return lastPage;
     }
 

@@ -1,6 +1,7 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.SyncMap;
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.message.Text;
@@ -9,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the events of one stream in ascending order. Each read verifies the last returned event, as in {@link StoreCursor}. */
-final class StreamCursor implements Cursor {
+public final class StreamCursor implements Cursor {
 
     private final StreamReader reader;
     private long number;
@@ -23,7 +24,7 @@ final class StreamCursor implements Cursor {
      *
      * @param position the position that the event with this number must have, or {@link Version#ABSENT} for any
      */
-    StreamCursor(SyncMap<byte[]> map, String stream, long after, Version position) {
+    public StreamCursor(SyncMap<byte[]> map, String stream, long after, Version position) {
         this.reader = new StreamReader(map, stream);
         this.number = after;
         this.position = position;
@@ -68,16 +69,16 @@ final class StreamCursor implements Cursor {
     }
 
     /** Returns the tail of the stream, provided that the cursor is at the end. */
-    Tail tail() {
+    public Tail tail() {
         return anchor == null ? Tail.EMPTY : anchor;
     }
 
     /** Returns whether the chunks of the last read, including its anchor, hold an erased or trimmed event of the stream. */
-    boolean sawTombstone() {
+    public boolean sawTombstone() {
         return sawTombstone;
     }
 
-    Version position() {
+    public Version position() {
         return position;
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Wakes the readers of a whole event store after each append, and keeps its {@link Totals} recent. All readers share one
  * subscription, which starts with the first use. Readers fetch the events themselves, so a slow reader buffers nothing.
  */
-final class AppendWatch implements MapListener<byte[]> {
+public final class AppendWatch implements MapListener<byte[]> {
 
     /* Threads. The dispatcher calls the listener methods. At most one read of the totals is scheduled or in flight. */
 
@@ -32,24 +32,24 @@ final class AppendWatch implements MapListener<byte[]> {
     private final AtomicLong unreadChanges = new AtomicLong();
     private volatile Totals totals = Totals.EMPTY;
 
-    AppendWatch(RawTopic topic) {
+    public AppendWatch(RawTopic topic) {
         this.topic = topic;
     }
 
     /** Closing the map ends the subscription. */
-    void start() {
+    public void start() {
         if (!started.getAndSet(true)) {
             topic.map().follow(Scope.keys(Set.copyOf(Totals.KEYS)), Version.ABSENT, this);
         }
     }
 
     /** Adds a callback that must not block. */
-    Subscription onAppend(Runnable reader) {
+    public Subscription onAppend(Runnable reader) {
         readers.add(reader);
         return () -> readers.remove(reader);
     }
 
-    Totals totals() {
+    public Totals totals() {
         return totals;
     }
 

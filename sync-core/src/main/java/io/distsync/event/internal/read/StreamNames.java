@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
@@ -13,14 +13,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists streams in the order of their keys. Each read skips the remaining entries of the last stream that it has seen. */
-record StreamNames(SyncMap<byte[]> map) {
+public record StreamNames(SyncMap<byte[]> map) {
 
     /** A read grows with the number of streams that the previous read has found, so a long stream costs few entries. */
     private static final int ENTRIES_PER_STREAM = 8;
 
     private static final int MAX_ENTRIES = 256;
 
-    List<String> list(@Nullable String after, int limit) {
+    public List<String> list(@Nullable String after, int limit) {
         List<String> names = new ArrayList<>();
         String last = after;
         int entries = ENTRIES_PER_STREAM;

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapChange;
 import io.distsync.MapListener;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * key of a shared chunk names no stream, so the watch reads that chunk once for all readers. If the watch cannot tell
  * which streams have changed, it wakes all readers.
  */
-final class StreamWatch implements MapListener<byte[]> {
+public final class StreamWatch implements MapListener<byte[]> {
 
     /* Threads. The dispatcher calls the listener methods, and the mailbox reads the shared chunks. */
 
@@ -44,13 +44,13 @@ final class StreamWatch implements MapListener<byte[]> {
     private volatile boolean started;
     private boolean disconnected;
 
-    StreamWatch(SyncMap<byte[]> map, Executor readThreads) {
+    public StreamWatch(SyncMap<byte[]> map, Executor readThreads) {
         this.map = map;
         this.mailbox = Mailbox.on(readThreads, Callbacks::logFailure);
     }
 
     /** Ensures that the watch sees every later commit. The first call reads from the store. Closing the map ends the watch. */
-    void start() {
+    public void start() {
         if (started) {
             return;
         }
@@ -64,7 +64,7 @@ final class StreamWatch implements MapListener<byte[]> {
     }
 
     /** Adds a callback that must not block. */
-    Subscription onChange(String stream, Runnable reader) {
+    public Subscription onChange(String stream, Runnable reader) {
         readers.compute(stream, (name, known) -> {
             Set<Runnable> all = known == null ? ConcurrentHashMap.newKeySet() : known;
             all.add(reader);

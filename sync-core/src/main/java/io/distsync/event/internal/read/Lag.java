@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.MapEntry;
 import io.distsync.Versioned;
@@ -18,10 +18,10 @@ import io.distsync.version.Version;
  *
  * @param exact whether the count has reached the end of the index. If not, it is a lower bound
  */
-record Lag(long events, boolean exact) {
+public record Lag(long events, boolean exact) {
 
     /** Counts the events of at most 1,000 commits. */
-    static Lag behind(Version checkpoint, StoreAccess store, String topic) {
+    public static Lag behind(Version checkpoint, StoreAccess store, String topic) {
         String after = Keys.index(Chunk.revisionOf(checkpoint));
         Page index =
                 store.peek(topic, new Selection.Range(Keys.INDEX, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));

@@ -1,10 +1,11 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.StoredEvent;
 import java.util.List;
 
 /** Reads events page by page, and proves that each page continues the previous page. Not thread-safe. */
-interface Cursor {
+public interface Cursor {
 
     /**
      * Returns up to {@code limit} events, including the tombstones of erased events. A failed call can be repeated.

@@ -1,6 +1,7 @@
-package io.distsync.event;
+package io.distsync.event.internal.read;
 
 import io.distsync.SyncMap;
+import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.Binary;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.version.Version;
@@ -9,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of the events that one append or command has written. A receipt expires with the idempotency window. */
-record Receipt(long first, int count) {
+public record Receipt(long first, int count) {
 
-    static Receipt of(String key, byte[] value) {
+    public static Receipt of(String key, byte[] value) {
         return Binary.decode(key, value, in -> new Receipt(in.readNumber(), in.readUnsignedByte()));
     }
 
-    static @Nullable Receipt find(SyncMap<byte[]> map, String key) {
+    public static @Nullable Receipt find(SyncMap<byte[]> map, String key) {
         return map.get(key).map(stored -> of(key, stored.value())).orElse(null);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Binary.encode(out -> {
             out.writeNumber(first);
             out.writeByte(count);
@@ -27,7 +28,7 @@ record Receipt(long first, int count) {
     }
 
     /** Reads the events with these numbers. The result is empty if one of them was trimmed. */
-    List<StoredEvent> read(SyncMap<byte[]> map, String stream) {
+    public List<StoredEvent> read(SyncMap<byte[]> map, String stream) {
         Cursor cursor = new StreamCursor(map, stream, first - 1, Version.ABSENT);
         List<StoredEvent> events = new ArrayList<>();
         try {
