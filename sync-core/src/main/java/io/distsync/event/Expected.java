@@ -1,5 +1,7 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.append.Fencing;
+import io.distsync.event.internal.append.Precondition;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.Fence;
 import java.util.Objects;

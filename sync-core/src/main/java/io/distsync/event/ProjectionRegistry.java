@@ -7,6 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
+import io.distsync.event.internal.append.Futures;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

@@ -5,6 +5,7 @@ import io.distsync.SyncMap;
 import io.distsync.admin.ResourceKind;
 import io.distsync.backend.Subscription;
 import io.distsync.error.SyncException;
+import io.distsync.event.internal.append.Futures;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;

@@ -6,6 +6,7 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.StaleTokenException;
+import io.distsync.event.internal.append.Fencing;
 import io.distsync.event.internal.format.AggregateSnapshot;
 import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.CohortPointer;

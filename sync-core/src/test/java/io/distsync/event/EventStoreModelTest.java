@@ -10,6 +10,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.event.Accounts.Event;
+import io.distsync.event.internal.append.CohortRule;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.lease.Fence;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param minimum the lowest version of the stream that passes
  * @param exact whether higher versions fail
  */
-record Precondition(long minimum, boolean exact, @Nullable Fence fence) {
+public record Precondition(
+        long minimum, boolean exact, @Nullable Fence fence) {
 
     boolean isAbsent() {
         return exact && minimum == 0;
     }
 
-    boolean matches(long version) {
+    public boolean matches(long version) {
         return exact ? version == minimum : version >= minimum;
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
@@ -11,6 +11,9 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.error.SyncException;
+import io.distsync.event.AppendResult;
+import io.distsync.event.Expected;
+import io.distsync.event.WrongVersionException;
 import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.StoredEvent;
@@ -37,7 +40,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commits the appends of one node in batches, and preserves their order within each stream. */
-final class Appender {
+public final class Appender {
 
     /*
      * Threads. Any thread adds to the queue. All other state belongs to the mailbox, whose thread blocks on the store
@@ -62,7 +65,7 @@ final class Appender {
     private @Nullable Totals totals;
     private long nextSizeReadAt;
 
-    Appender(String store, RawTopic topic, long maxBytes, LeaseOptions receiptLease, Executor threads) {
+    public Appender(String store, RawTopic topic, long maxBytes, LeaseOptions receiptLease, Executor threads) {
         this.store = store;
         this.topic = topic;
         this.maxBytes = maxBytes;
@@ -71,19 +74,19 @@ final class Appender {
         this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
     }
 
-    void submit(PendingAppend append) {
+    public void submit(PendingAppend append) {
         queue.add(append);
         if (!scheduled.get() && !scheduled.getAndSet(true)) {
             mailbox.post(this::drain);
         }
     }
 
-    AppendResult await(PendingAppend append) {
+    public AppendResult await(PendingAppend append) {
         return queue.await(append);
     }
 
     /** Returns a future that completes when the submitted appends have been committed or have failed. */
-    CompletableFuture<Void> flush() {
+    public CompletableFuture<Void> flush() {
         return !scheduled.get() && mailbox.size() == 0
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.runAsync(this::drain, mailbox::post);

@@ -1,5 +1,6 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
+import io.distsync.event.AppendResult;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
@@ -14,29 +14,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Translates a {@link Fence} into the checks of a commit, and a conflict into the failure of its holder. */
-final class Fencing {
+public final class Fencing {
 
     private Fencing() {}
 
     /** Returns a fence with the tokens of both. A commit cannot both check an older token and record a newer one. */
-    static Fence combine(@Nullable Fence earlier, Fence added) {
+    public static Fence combine(@Nullable Fence earlier, Fence added) {
         Objects.requireNonNull(added, "fence");
         return earlier == null ? added : earlier.and(added);
     }
 
-    static void addTo(CommitBuilder<byte[]> commit, Map<String, FencingToken> tokens) {
+    public static void addTo(CommitBuilder<byte[]> commit, Map<String, FencingToken> tokens) {
         tokens.forEach((name, token) -> commit.fence(name, token.version()));
     }
 
     /** Raises the fence for a repetition. Its events are stored, so a failure as not applied would mislead the caller. */
-    static void raiseUnlessStale(RawTopic topic, @Nullable Fence fence) {
+    public static void raiseUnlessStale(RawTopic topic, @Nullable Fence fence) {
         if (fence != null) {
             var unused = topic.commit(commit -> addTo(commit, fence.tokens()));
         }
     }
 
     /** Raises the fence in a commit of its own, or throws if it is stale. */
-    static void raise(RawTopic topic, Fence fence) {
+    public static void raise(RawTopic topic, Fence fence) {
         StaleTokenException stale = failureOf(fence, topic.commit(commit -> addTo(commit, fence.tokens())));
         if (stale != null) {
             throw stale;
@@ -44,7 +44,7 @@ final class Fencing {
     }
 
     /** Returns the failure if the commit, which has checked the fence, has found one of its tokens stale. */
-    static @Nullable StaleTokenException failureOf(@Nullable Fence fence, CommitOutcome<byte[]> outcome) {
+    public static @Nullable StaleTokenException failureOf(@Nullable Fence fence, CommitOutcome<byte[]> outcome) {
         if (fence != null && outcome instanceof CommitOutcome.Conflict<byte[]> conflict) {
             for (CommitOutcome.Failed<byte[]> failed : conflict.failed()) {
                 if (failed.check() instanceof Check.Fence check

@@ -1,5 +1,6 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
+import io.distsync.event.Expected;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.lease.Fence;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param receiptKey the key that recognises a repetition, if the expectation cannot
  * @param basis the tail on which a command has decided, or {@code null} for a plain append
  */
-record Append(
+public record Append(
         String stream,
         Expected expected,
         Precondition precondition,
@@ -32,7 +33,7 @@ record Append(
     }
 
     /** Returns an upper bound for the payload bytes that this append adds to a commit. */
-    long payloadBytes() {
+    public long payloadBytes() {
         long bytes = FRAMING_BYTES;
         for (byte[] event : events) {
             bytes += event.length + 3L * stream.length() + FRAMING_BYTES;

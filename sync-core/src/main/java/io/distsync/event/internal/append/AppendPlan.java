@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.CommitBuilder;
 import io.distsync.LeaseOptions;

@@ -1,15 +1,15 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Waits for futures whose producers enforce a deadline. */
-final class Futures {
+public final class Futures {
 
     private Futures() {}
 
     /** Returns the result, or throws the failure without a wrapper. */
-    static <T> T join(CompletableFuture<T> future) {
+    public static <T> T join(CompletableFuture<T> future) {
         try {
             return future.join();
         } catch (CompletionException e) {

@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.event.internal.format.Cohort;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which streams of a commit share their chunks. The cost of a commit depends mainly on its number of entries.
  * A pointer costs one entry, so it pays off only for a stream that soon receives further small appends.
  */
-final class CohortRule {
+public final class CohortRule {
 
     /** A stream is busy after this number of small additions, each within {@link #RECENT_COMMITS} of the one before. */
     static final int BUSY_ADDITIONS = 3;
@@ -25,7 +25,7 @@ final class CohortRule {
 
     // One commit removes all members and chunks of a cohort. Its last append can add up to 12 chunks.
     static final int MAX_MEMBERS = 128;
-    static final int FULL_CHUNKS = 110;
+    public static final int FULL_CHUNKS = 110;
 
     private static final int MIN_STREAMS = 4;
     private static final int MAX_RUN_EVENTS = 8;

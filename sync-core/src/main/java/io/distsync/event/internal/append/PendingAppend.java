@@ -1,8 +1,9 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.SyncTracing;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.event.AppendResult;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.service.RawTopic;
@@ -12,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** An append that waits for its outcome. */
-final class PendingAppend {
+public final class PendingAppend {
 
     /*
      * Threads. The appender sends and completes the append, while the caller may abandon it. The monitor ensures that
@@ -28,7 +29,7 @@ final class PendingAppend {
     private volatile boolean awaited;
     private boolean guessed; // accessed only by the appender
 
-    PendingAppend(Append append, long deadlineNanos, SyncTracing.Span span) {
+    public PendingAppend(Append append, long deadlineNanos, SyncTracing.Span span) {
         this.append = append;
         this.deadlineNanos = deadlineNanos;
         this.span = span;
@@ -125,7 +126,7 @@ final class PendingAppend {
     }
 
     /** Returns a future that the executor completes. It can be cancelled until the append is sent. */
-    CompletableFuture<AppendResult> toFuture(Executor executor) {
+    public CompletableFuture<AppendResult> toFuture(Executor executor) {
         CompletableFuture<AppendResult> future = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterruptIfRunning) {

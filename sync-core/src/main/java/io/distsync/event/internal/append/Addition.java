@@ -1,4 +1,4 @@
-package io.distsync.event;
+package io.distsync.event.internal.append;
 
 import io.distsync.event.internal.format.Tail;
 import java.util.ArrayList;
