@@ -1,6 +1,8 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
+import io.distsync.cache.internal.key.KeyId;
+import io.distsync.cache.internal.key.KeyIds;
 import java.util.Objects;
 
 /**

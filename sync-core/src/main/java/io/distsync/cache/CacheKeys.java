@@ -1,6 +1,9 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
+import io.distsync.cache.internal.key.KeyClasses;
+import io.distsync.cache.internal.key.KeyId;
+import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.cache.internal.key.Protobuf;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.codec.ExactFormat;

@@ -8,6 +8,7 @@ import io.distsync.backend.CacheStore.Reply;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Stamp;
+import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.text.TopicName;
 import io.distsync.version.Limits;

@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.cache.internal.key.Protobuf;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.value.Mutability;

@@ -20,6 +20,8 @@ import io.distsync.cache.SampleKeys.Remembering;
 import io.distsync.cache.SampleKeys.Request;
 import io.distsync.cache.SampleKeys.Tenant;
 import io.distsync.cache.SampleKeys.Weekday;
+import io.distsync.cache.internal.key.KeyId;
+import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import java.lang.reflect.Method;
@@ -139,7 +141,7 @@ class KeyEqualityTest {
     void evictionsOfTheEarlierReleaseReachTheSameIds() throws Exception {
         URL jar = getClass().getResource("/releases/sync-core-7b9415ca.jar");
         try (URLClassLoader release = new URLClassLoader(new URL[] {jar}, ClassLoader.getPlatformClassLoader())) {
-            Method releasedId = release.loadClass(KeyIds.class.getName()).getDeclaredMethod("of", Object.class);
+            Method releasedId = release.loadClass("io.distsync.cache.KeyIds").getDeclaredMethod("of", Object.class);
             releasedId.setAccessible(true);
             RandomTrials.run(2_000, random -> {
                 Object key = nested(random, random.of(RELEASED, INEXACT)).apply(random);

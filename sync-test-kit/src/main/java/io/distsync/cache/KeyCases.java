@@ -7,6 +7,7 @@ import io.distsync.cache.CacheNodes.Node;
 import io.distsync.cache.SampleKeys.Email;
 import io.distsync.cache.SampleKeys.Entity;
 import io.distsync.cache.SampleKeys.Tenant;
+import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.deployment.Disagreements;
 import java.time.Duration;
 import java.util.List;

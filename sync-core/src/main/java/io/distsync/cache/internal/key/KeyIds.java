@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -40,10 +40,11 @@ import org.jspecify.annotations.Nullable;
  * Encodes a key as the id that all nodes use for it. A string stands for itself, and any other key has the form
  * {@code type(content)}. The encoding is part of the stored format. An instance encodes one key.
  */
-final class KeyIds {
+public final class KeyIds {
 
-    static final String REMEDY = "use strings, numbers or records as keys, for example with key = \"#product.id\" or a"
-            + " KeyGenerator in Spring, or with CacheOptions.withKeyMapper";
+    public static final String REMEDY =
+            "use strings, numbers or records as keys, for example with key = \"#product.id\" or a"
+                    + " KeyGenerator in Spring, or with CacheOptions.withKeyMapper";
 
     private static final int MAX_LENGTH = 200;
     private static final int MAX_DEPTH = 16;
@@ -77,7 +78,7 @@ final class KeyIds {
     private KeyIds() {}
 
     /** Returns the id, or throws {@link IllegalArgumentException} if other nodes could not identify the key. */
-    static KeyId identify(Object key) {
+    public static KeyId identify(Object key) {
         KeyIds encoder = new KeyIds();
         String id = (key.getClass().isArray() ? IDENTITY : "") + encoder.encode(key, 0);
         if (id.length() > MAX_LENGTH) {
@@ -87,7 +88,7 @@ final class KeyIds {
     }
 
     /** Returns whether only the id can compare the key, because its equals ignores some of its content. */
-    static boolean hasIdentityEquals(String id) {
+    public static boolean hasIdentityEquals(String id) {
         return id.contains(IDENTITY);
     }
 
@@ -105,7 +106,7 @@ final class KeyIds {
                         .toList();
     }
 
-    static int stripe(String id, int stripes) {
+    public static int stripe(String id, int stripes) {
         return ((id.hashCode() * 0x9E3779B9) >>> 16) % stripes; // Fibonacci hashing spreads similar ids
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

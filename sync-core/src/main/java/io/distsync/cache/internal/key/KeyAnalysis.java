@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import io.distsync.internal.cache.KeyAndValueFields;
 import java.lang.reflect.Constructor;

@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Recognizes and serializes the messages of Protocol Buffers. The fields of a message cannot identify it, because
  * they remember sizes and hash codes, and hold a text either as a string or as bytes.
  */
-final class Protobuf {
+public final class Protobuf {
 
     private static final String MESSAGE = ".protobuf.AbstractMessageLite";
 
@@ -24,7 +24,7 @@ final class Protobuf {
 
     private Protobuf() {}
 
-    static boolean isMessage(Object object) {
+    public static boolean isMessage(Object object) {
         return MESSAGE_TYPES.get(object.getClass()).isPresent();
     }
 

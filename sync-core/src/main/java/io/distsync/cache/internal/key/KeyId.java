@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param suspect the class that causes either condition
  * @param classes the enums and the classes with fields whose names are in the id
  */
-record KeyId(
+public record KeyId(
         String text,
         boolean ambiguous,
         boolean unstable,

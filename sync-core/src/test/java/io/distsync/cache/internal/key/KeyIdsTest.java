@@ -1,8 +1,9 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.distsync.cache.CacheMode;
 import java.time.Instant;
 import java.util.Date;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import io.distsync.internal.cache.KeyAndValueFields;
 import io.distsync.internal.deployment.Disagreements;
@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * Compares the key classes that this node uses in one cache with the {@linkplain KeyIds ids} that other nodes invalidate. An id from
  * another version of a class matches no entry of this node. Thread-safe.
  */
-final class KeyClasses {
+public final class KeyClasses {
 
     /** The type of a part that matches every other type. It is also the type that an id has for a null value. */
     static final String ANY = "null";
@@ -51,12 +51,12 @@ final class KeyClasses {
     private final Map<String, Boolean> missing = new ConcurrentHashMap<>();
     private volatile boolean reported;
 
-    KeyClasses(String cache, Disagreements disagreements) {
+    public KeyClasses(String cache, Disagreements disagreements) {
         this.cache = cache;
         this.disagreements = disagreements;
     }
 
-    void onUse(KeyId id) {
+    public void onUse(KeyId id) {
         for (Class<?> type : id.classes()) {
             if (!used.containsKey(type) && used.size() < MAX_CLASSES) {
                 used.put(type, new Shape(type.getName(), KeyIds.partTypes(type)));
@@ -65,7 +65,7 @@ final class KeyClasses {
     }
 
     /** Compares each {@code type(part,part)} in the id. */
-    void onInvalidation(String id) {
+    public void onInvalidation(String id) {
         if (used.isEmpty() || reported) {
             return;
         }

@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.cache.internal.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyClassesTest {
 
-    private static final String QUERY = "io.distsync.cache.KeyClassesTest$Query";
+    private static final String QUERY = "io.distsync.cache.internal.key.KeyClassesTest$Query";
 
     record Query(long id, @Nullable String region, Object tag) {}
 
