@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

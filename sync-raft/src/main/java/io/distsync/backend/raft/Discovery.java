@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.time.TimeSource;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.Page;
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

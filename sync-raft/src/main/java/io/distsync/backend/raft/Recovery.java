@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import java.io.IOException;

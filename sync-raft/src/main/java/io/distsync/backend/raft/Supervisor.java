@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.TimeSource;

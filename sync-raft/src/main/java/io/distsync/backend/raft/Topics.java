@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.backend.support.TopicImage;

@@ -1,10 +1,10 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal;
 
 import io.distsync.logging.DocumentedLogEvent;
 import org.slf4j.event.Level;
 
 /** The events that the Raft backend logs. */
-enum RaftLogEvent implements DocumentedLogEvent {
+public enum RaftLogEvent implements DocumentedLogEvent {
     CLUSTER_FORMED(
             "sync.raft.cluster_formed",
             Level.INFO,
