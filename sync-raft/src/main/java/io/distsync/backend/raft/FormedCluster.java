@@ -1,5 +1,7 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,10 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.Format;
+import io.distsync.backend.raft.internal.state.Quota;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;

@@ -3,6 +3,12 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.CommandCodec;
+import io.distsync.backend.raft.internal.state.Lineage;
+import io.distsync.backend.raft.internal.state.LogRecord;
+import io.distsync.backend.raft.internal.state.Proposal;
+import io.distsync.backend.raft.internal.state.Quota;
 import io.distsync.time.TimeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.state.Format;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

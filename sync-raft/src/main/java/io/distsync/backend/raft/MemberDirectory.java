@@ -1,6 +1,8 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.DirectoryTakenException.Owner;
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

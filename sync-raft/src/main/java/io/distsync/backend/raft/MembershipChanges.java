@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.Lineage;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;

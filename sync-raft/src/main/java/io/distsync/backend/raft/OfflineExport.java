@@ -6,6 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;

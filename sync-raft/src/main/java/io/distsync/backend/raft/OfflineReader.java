@@ -2,6 +2,9 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.LogRecord;
+import io.distsync.backend.raft.internal.state.StateSnapshot;
+import io.distsync.backend.raft.internal.state.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

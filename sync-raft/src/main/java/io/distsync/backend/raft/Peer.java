@@ -1,5 +1,7 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
 import io.distsync.internal.message.Text;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;

@@ -1,6 +1,8 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.state.Proposal;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;

@@ -1,5 +1,7 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import java.util.concurrent.CompletableFuture;

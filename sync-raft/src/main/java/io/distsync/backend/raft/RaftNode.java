@@ -1,6 +1,8 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.state.StateDigest;
+import io.distsync.backend.raft.internal.state.StateSnapshot;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;

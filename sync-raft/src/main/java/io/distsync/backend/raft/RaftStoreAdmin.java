@@ -12,6 +12,8 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;

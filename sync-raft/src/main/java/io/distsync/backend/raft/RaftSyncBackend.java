@@ -7,6 +7,7 @@ import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.raft.internal.state.StateDigest;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.BackendUnavailableException;
 import java.util.ArrayList;
 import java.util.List;

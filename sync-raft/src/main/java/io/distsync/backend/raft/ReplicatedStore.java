@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.CommandCodec;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;

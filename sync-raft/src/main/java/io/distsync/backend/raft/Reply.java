@@ -1,5 +1,10 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
+import io.distsync.backend.raft.internal.state.Format;
+import io.distsync.backend.raft.internal.state.Lineage;
+import io.distsync.backend.raft.internal.state.StateDigest;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

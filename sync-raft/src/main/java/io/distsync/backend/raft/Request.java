@@ -1,5 +1,10 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
+import io.distsync.backend.raft.internal.state.Lineage;
+import io.distsync.backend.raft.internal.state.Proposal;
+
 /** A message to another member, outside of Ratis's own protocol. */
 sealed interface Request {
 

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.distsync.backend.raft.internal.state.Format;
+import io.distsync.backend.raft.internal.state.Lineage;
 import io.distsync.error.BackendUnavailableException;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.state.Lineage;
+import io.distsync.backend.raft.internal.state.LogRecord;
+import io.distsync.backend.raft.internal.state.Topics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

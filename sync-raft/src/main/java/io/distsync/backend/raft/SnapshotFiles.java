@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.distsync.backend.raft.internal.state.StateSnapshot;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

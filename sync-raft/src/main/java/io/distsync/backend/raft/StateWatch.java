@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.StateDigest;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

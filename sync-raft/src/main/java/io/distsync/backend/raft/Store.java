@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
+import io.distsync.backend.raft.internal.state.Command;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

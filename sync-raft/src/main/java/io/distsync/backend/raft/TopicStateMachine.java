@@ -4,6 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.RequestId;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.state.Command;
+import io.distsync.backend.raft.internal.state.LogRecord;
+import io.distsync.backend.raft.internal.state.StateDigest;
+import io.distsync.backend.raft.internal.state.StateSnapshot;
+import io.distsync.backend.raft.internal.state.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.state.Decoder;
+import io.distsync.backend.raft.internal.state.Encoder;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.ConnectException;

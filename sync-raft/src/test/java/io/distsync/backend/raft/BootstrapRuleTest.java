@@ -2,6 +2,8 @@ package io.distsync.backend.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.state.Format;
+import io.distsync.backend.raft.internal.state.Lineage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

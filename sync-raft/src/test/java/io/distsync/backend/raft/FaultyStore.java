@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
+import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.time.TimeSource;

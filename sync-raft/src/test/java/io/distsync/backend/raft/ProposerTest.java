@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.state.Proposal;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;

@@ -13,6 +13,7 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.raft.internal.state.Topics;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -19,6 +19,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;

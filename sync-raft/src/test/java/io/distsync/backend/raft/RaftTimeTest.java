@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.raft.internal.state.StateDigest;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
 import java.util.stream.IntStream;

@@ -5,6 +5,7 @@ import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

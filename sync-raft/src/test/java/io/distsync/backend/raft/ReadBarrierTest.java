@@ -3,6 +3,8 @@ package io.distsync.backend.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.raft.internal.state.StateSnapshot;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.error.BackendUnavailableException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.state.StateSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.UUID;

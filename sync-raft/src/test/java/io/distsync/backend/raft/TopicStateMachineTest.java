@@ -3,6 +3,9 @@ package io.distsync.backend.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.state.LogRecord;
+import io.distsync.backend.raft.internal.state.Proposal;
+import io.distsync.backend.raft.internal.state.Topics;
 import io.distsync.time.TimeSource;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import static java.util.Objects.requireNonNull;
 
@@ -45,17 +45,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The class exceeds 400 lines because all commands and queries share one monitor and one account of the memory.
  */
-final class Topics {
+public final class Topics {
 
     /*
      * Threads. The monitor guards the state, and no callback runs under it. The methods for commands run only inside
      * apply().
      */
 
-    static final Duration IDLE_GRACE = Duration.ofSeconds(30);
+    public static final Duration IDLE_GRACE = Duration.ofSeconds(30);
 
     /** The age of the commits that a {@link Command.Trim} keeps, so that retries still find their outcome. */
-    static final Duration TRIM_GRACE = Duration.ofSeconds(10);
+    public static final Duration TRIM_GRACE = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Topics.class);
     private static final int MAX_TOPICS_PER_SWEEP = 1_000;
@@ -68,16 +68,16 @@ final class Topics {
     private static final long IDLE_TICK_MILLIS = 30_000;
 
     /** The changes of one commit or expiry. */
-    record Published(String topic, List<Change> changes) {}
+    public record Published(String topic, List<Change> changes) {}
 
     /**
      * The effects of one log entry.
      *
      * @param results the result or the exception of each command
      */
-    record Effects(RequestId proposal, List<Object> results, List<Published> published, List<String> dropped) {
+    public record Effects(RequestId proposal, List<Object> results, List<Published> published, List<String> dropped) {
 
-        static Effects empty(RequestId proposal) {
+        public static Effects empty(RequestId proposal) {
             return new Effects(proposal, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         }
     }
@@ -101,7 +101,7 @@ final class Topics {
     private long wallMillis;
     private Effects effects = Effects.empty(RequestId.NONE);
 
-    Topics(StateSnapshot snapshot) {
+    public Topics(StateSnapshot snapshot) {
         index = snapshot.index();
         logMillis = snapshot.logMillis();
         epochs = snapshot.epochs();
@@ -118,7 +118,7 @@ final class Topics {
      *
      * @throws MalformedDataException if a command is unknown; skipping it would make this member diverge
      */
-    synchronized Effects apply(long entryTerm, long entryIndex, LogRecord entry) {
+    public synchronized Effects apply(long entryTerm, long entryIndex, LogRecord entry) {
         Proposal proposal = entry.proposal();
         if (proposal.term() != entryTerm) {
             index = entryIndex;
@@ -150,7 +150,7 @@ final class Topics {
 
     // --- commands ---------------------------------------------------------------------------------------------------
 
-    CommitResult commit(Commit commit) {
+    public CommitResult commit(Commit commit) {
         TopicStore existing = stores.find(commit.topic());
         TopicStore store = existing != null ? existing : stores.open(commit.topic(), wallMillis);
         long before = existing != null ? store.estimateBytes() : -TOPIC_BYTES;
@@ -294,20 +294,20 @@ final class Topics {
     // --- queries ----------------------------------------------------------------------------------------------------
 
     /** Returns the index of the last entry with a proposal. */
-    long index() {
+    public long index() {
         return index;
     }
 
-    long logMillis() {
+    public long logMillis() {
         return logMillis;
     }
 
-    synchronized Lineage lineage() {
+    public synchronized Lineage lineage() {
         return new Lineage(index, stores.epochs().opened());
     }
 
     /** Returns whether this state had another epoch at the index of the lineage. */
-    synchronized boolean contradicts(Lineage other) {
+    public synchronized boolean contradicts(Lineage other) {
         int count = epochs.size();
         while (count > 0 && epochs.get(count - 1).index() > other.index()) {
             count--;
@@ -317,22 +317,22 @@ final class Topics {
     }
 
     /** Implements {@link io.distsync.backend.StoreAdmin#readEpochFloor}. */
-    long epochFloor() {
+    public long epochFloor() {
         Epochs current = stores.epochs();
         return Math.max(current.opened(), current.dropped());
     }
 
-    int format() {
+    public int format() {
         return Format.of(epochs);
     }
 
     /** Returns the format that a member needs to read the applied entries. */
-    int logFormat() {
+    public int logFormat() {
         return hasPurged ? Format.WITH_PURGES : format();
     }
 
     /** Returns the estimated memory of the state. */
-    synchronized long bytes() {
+    public synchronized long bytes() {
         return bytes;
     }
 
@@ -354,22 +354,22 @@ final class Topics {
     }
 
     /** Evaluates a function that does not change the store, or returns the fallback if the topic is absent. */
-    synchronized <R> R inspect(String topic, R ifAbsent, Function<TopicStore, R> function) {
+    public synchronized <R> R inspect(String topic, R ifAbsent, Function<TopicStore, R> function) {
         TopicStore store = stores.find(topic);
         return store == null ? ifAbsent : function.apply(store);
     }
 
     /** Lists topics. The call may take long, but it holds the monitor for only one topic at a time. */
-    TopicListing list(TopicFilter filter, @Nullable String cursor, int limit) {
+    public TopicListing list(TopicFilter filter, @Nullable String cursor, int limit) {
         return stores.list(filter, cursor, limit, topic -> inspect(topic, false, store -> !store.isUnused()));
     }
 
-    int size() {
+    public int size() {
         return stores.all().size();
     }
 
     /** Reads a topic at a log time. Returns nothing if a lease is due or the topic is marked, which requires a {@link Command.Read}. */
-    synchronized Optional<Page> peek(String topic, Selection selection, long now) {
+    public synchronized Optional<Page> peek(String topic, Selection selection, long now) {
         if (idleSince.containsKey(topic)) {
             return Optional.empty();
         }
@@ -377,13 +377,13 @@ final class Topics {
         return Optional.ofNullable(store == null ? Page.NOTHING : store.peek(selection, Math.max(now, logMillis)));
     }
 
-    synchronized History history(String topic, Version after, int limit) {
+    public synchronized History history(String topic, Version after, int limit) {
         TopicStore store = stores.find(topic);
         return store == null ? History.ofAbsentTopic(after) : store.history(after, limit);
     }
 
     /** Returns all entries of a topic that are not overdue at the last logged time. */
-    synchronized Page entries(String topic) {
+    public synchronized Page entries(String topic) {
         TopicStore store = stores.find(topic);
         if (store == null) {
             return Page.NOTHING;
@@ -396,7 +396,7 @@ final class Topics {
     }
 
     /** Returns the sweep that the leader should propose at a log time, if any. */
-    synchronized Optional<Command.Sweep> dueSweep(long now) {
+    public synchronized Optional<Command.Sweep> dueSweep(long now) {
         List<String> due = new ArrayList<>();
         boolean leases = false;
         for (TopicStore store : stores.timed()) {
@@ -414,11 +414,11 @@ final class Topics {
     }
 
     /** Returns the topics that a sweep has marked as idle. */
-    synchronized List<String> marked() {
+    public synchronized List<String> marked() {
         return List.copyOf(idleSince.keySet());
     }
 
-    synchronized StateSnapshot snapshot() {
+    public synchronized StateSnapshot snapshot() {
         List<TopicImage> images = stores.all().stream().map(TopicStore::image).toList();
         return new StateSnapshot(index, logMillis, stores.epochs().dropped(), epochs, new HashMap<>(idleSince), images);
     }

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.Entry;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's limit on the size of the state. The leader decides before it appends a commit, so applying an entry never
  * depends on a member's heap or settings. Thread-safe.
  */
-final class Quota {
+public final class Quota {
 
     /** The payloads that may accompany a release or a delete, such as the request of the next holder. */
     private static final int SMALL_COMMIT_BYTES = 64 << 10;
@@ -33,7 +33,7 @@ final class Quota {
     /** The growth of the commits that the leader has admitted but not applied. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
-    Quota(long limitBytes) {
+    public Quota(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
@@ -57,7 +57,7 @@ final class Quota {
      * Returns the trim that a nearly full state needs, if it would free a noticeable part. The history holds deleted and
      * replaced values, so deleting entries would otherwise free nothing.
      */
-    Optional<Command.Trim> dueTrim(Topics topics) {
+    public Optional<Command.Trim> dueTrim(Topics topics) {
         if (topics.bytes() < limitBytes * TRIM_FROM_SHARE) {
             return Optional.empty();
         }
@@ -74,18 +74,17 @@ final class Quota {
         return freed < limitBytes * MIN_TRIMMED_SHARE ? Optional.empty() : Optional.of(new Command.Trim(names));
     }
 
-    Reservation newReservation() {
+    public Reservation newReservation() {
         return new Reservation();
     }
 
     /** The part of the quota that the commits of one proposal occupy until the leader has applied them. */
-    final class Reservation {
+    public final class Reservation {
 
         private long bytes;
 
         /** Returns {@code null} if the leader may append the command, and otherwise the reason. */
-        @Nullable
-        String admit(Command<?> command, Topics topics, long nowMillis) {
+        public @Nullable String admit(Command<?> command, Topics topics, long nowMillis) {
             if (topics.format() < Format.CURRENT) {
                 return null; // a member could not read the rejection
             }
@@ -121,7 +120,7 @@ final class Quota {
                     + " bytes, above its quota of " + limitBytes + " bytes; raise the quota";
         }
 
-        void release() {
+        public void release() {
             reservedBytes.addAndGet(-bytes);
         }
     }

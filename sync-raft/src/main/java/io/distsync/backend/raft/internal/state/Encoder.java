@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.version.Version;
@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the primitives of log entries, snapshots and messages. {@link Decoder} reads them. Not thread-safe. */
-final class Encoder {
+public final class Encoder {
 
     private final CodedOutputStream out;
 
@@ -22,7 +22,7 @@ final class Encoder {
         this.out = out;
     }
 
-    static byte[] encode(Consumer<Encoder> content) {
+    public static byte[] encode(Consumer<Encoder> content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         write(bytes, 256, content);
         return bytes.toByteArray();
@@ -38,7 +38,7 @@ final class Encoder {
         }
     }
 
-    Encoder number(long value) {
+    public Encoder number(long value) {
         try {
             out.writeInt64NoTag(value);
             return this;
@@ -56,12 +56,12 @@ final class Encoder {
         }
     }
 
-    Encoder flag(boolean value) {
+    public Encoder flag(boolean value) {
         return number(value ? 1 : 0);
     }
 
     /** Writes any Java string. UTF-8 would lose unpaired surrogates. */
-    Encoder text(String value) {
+    public Encoder text(String value) {
         return bytes(KeyEncoding.encode(value));
     }
 
@@ -69,7 +69,7 @@ final class Encoder {
         return number(value.epoch()).number(value.revision()).number(value.link());
     }
 
-    <T> Encoder optional(@Nullable T value, Consumer<T> writer) {
+    public <T> Encoder optional(@Nullable T value, Consumer<T> writer) {
         flag(value != null);
         if (value != null) {
             writer.accept(value);
@@ -77,7 +77,7 @@ final class Encoder {
         return this;
     }
 
-    <T> Encoder list(Collection<T> values, Consumer<T> writer) {
+    public <T> Encoder list(Collection<T> values, Consumer<T> writer) {
         number(values.size());
         values.forEach(writer);
         return this;

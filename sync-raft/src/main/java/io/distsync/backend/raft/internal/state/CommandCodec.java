@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -13,11 +13,11 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 
 /** The stored form of commands. The tags are part of the log format and must keep their meaning. */
-final class CommandCodec {
+public final class CommandCodec {
 
     private CommandCodec() {}
 
-    static byte[] encode(Command<?> command) {
+    public static byte[] encode(Command<?> command) {
         return Encoder.encode(out -> {
             if (command instanceof Command.Write write) {
                 writeCommit(out.number('W'), write.commit());
@@ -50,7 +50,7 @@ final class CommandCodec {
         });
     }
 
-    static Command<?> decode(byte[] bytes) {
+    public static Command<?> decode(byte[] bytes) {
         Decoder in = new Decoder(bytes);
         int tag = in.integer();
         return switch (tag) {

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param <R> the type of the result
  */
-sealed interface Command<R> {
+public sealed interface Command<R> {
 
     R applyTo(Topics topics);
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.LeaseRule;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the last log entry with a proposal
  * @param epochs the index and the epoch of each entry that opened one, oldest first; empty in a state of format 1
  */
-record StateSnapshot(
+public record StateSnapshot(
         long index,
         long logMillis,
         long droppedEpoch,
@@ -35,14 +35,14 @@ record StateSnapshot(
         Map<String, Long> idleSince,
         List<TopicImage> topics) {
 
-    static final StateSnapshot EMPTY = new StateSnapshot(-1, 0, 0, List.of(), Map.of(), List.of());
+    public static final StateSnapshot EMPTY = new StateSnapshot(-1, 0, 0, List.of(), Map.of(), List.of());
 
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Change.Cause> CAUSES =
             List.of(Change.Cause.WRITE, Change.Cause.DELETE, Change.Cause.EXPIRED);
 
     /** Writes the snapshot and returns the checksum that Ratis expects beside a snapshot file. */
-    MD5Hash writeTo(OutputStream target) {
+    public MD5Hash writeTo(OutputStream target) {
         MessageDigest checksum = MD5FileUtil.newMD5();
         List<TopicImage> sorted =
                 topics.stream().sorted(Comparator.comparing(TopicImage::topic)).toList();
@@ -57,7 +57,7 @@ record StateSnapshot(
         return MD5Hash.newInstance(checksum.digest());
     }
 
-    static StateSnapshot readFrom(InputStream source) {
+    public static StateSnapshot readFrom(InputStream source) {
         Decoder in = new Decoder(CodedInputStream.newInstance(source, BUFFER_BYTES));
         int format = in.integer();
         if (format != Format.FIRST && format != Format.CURRENT) {
@@ -72,7 +72,7 @@ record StateSnapshot(
                 in.list(() -> readTopic(in)));
     }
 
-    StateDigest digest() {
+    public StateDigest digest() {
         return new StateDigest(index, writeTo(OutputStream.nullOutputStream()).toString());
     }
 

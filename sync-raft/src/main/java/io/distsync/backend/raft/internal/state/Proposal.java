@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.RequestId;
 import java.util.List;
@@ -10,13 +10,13 @@ import java.util.List;
  * @param id identifies the proposal when its proposer applies the entry
  * @param commands the commands, encoded by {@link CommandCodec}
  */
-record Proposal(long term, RequestId id, List<byte[]> commands) {
+public record Proposal(long term, RequestId id, List<byte[]> commands) {
 
-    void write(Encoder out) {
+    public void write(Encoder out) {
         out.number(term).number(id.sender()).number(id.sequence()).list(commands, out::bytes);
     }
 
-    static Proposal read(Decoder in) {
+    public static Proposal read(Decoder in) {
         return new Proposal(in.number(), new RequestId(in.number(), in.number()), in.list(in::bytes));
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
@@ -8,16 +8,16 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * @param logMillis the log time, which decides all expiries
  * @param wallMillis the leader's wall clock, which only provides the epochs of new topics
  */
-record LogRecord(long logMillis, long wallMillis, Proposal proposal) {
+public record LogRecord(long logMillis, long wallMillis, Proposal proposal) {
 
     private static final int FORMAT = 1;
 
-    byte[] encode() {
+    public byte[] encode() {
         return Encoder.encode(
                 out -> proposal.write(out.number(FORMAT).number(logMillis).number(wallMillis)));
     }
 
-    static LogRecord of(LogEntryProto entry) {
+    public static LogRecord of(LogEntryProto entry) {
         Decoder in = new Decoder(entry.getStateMachineLogEntry().getLogData().newCodedInput());
         in.expectFormat("log entry", FORMAT);
         return new LogRecord(in.number(), in.number(), Proposal.read(in));

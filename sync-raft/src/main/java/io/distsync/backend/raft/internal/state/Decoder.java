@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.state;
 
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
@@ -14,24 +14,24 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the output of an {@link Encoder}. Truncated input causes an {@link UncheckedIOException}. Not thread-safe. */
-final class Decoder {
+public final class Decoder {
 
     private final CodedInputStream in;
 
-    Decoder(CodedInputStream in) {
+    public Decoder(CodedInputStream in) {
         this.in = in;
     }
 
-    Decoder(byte[] bytes) {
+    public Decoder(byte[] bytes) {
         this(CodedInputStream.newInstance(bytes));
     }
 
-    static MalformedDataException unknown(String what, int tag) {
+    public static MalformedDataException unknown(String what, int tag) {
         return new MalformedDataException("unknown " + what + " " + tag + "; a newer release may have written it");
     }
 
     /** Reads a format number and rejects any other than the given one. */
-    void expectFormat(String what, int format) {
+    public void expectFormat(String what, int format) {
         int actual = integer();
         if (actual != format) {
             throw unknown(what + " format", actual);
@@ -39,7 +39,7 @@ final class Decoder {
     }
 
     /** Returns whether a message continues. An earlier release omits the fields that were appended later. */
-    boolean hasMore() {
+    public boolean hasMore() {
         try {
             return !in.isAtEnd();
         } catch (IOException e) {
@@ -47,7 +47,7 @@ final class Decoder {
         }
     }
 
-    long number() {
+    public long number() {
         try {
             return in.readInt64();
         } catch (IOException e) {
@@ -64,15 +64,15 @@ final class Decoder {
         }
     }
 
-    int integer() {
+    public int integer() {
         return Math.toIntExact(number());
     }
 
-    boolean flag() {
+    public boolean flag() {
         return number() != 0;
     }
 
-    String text() {
+    public String text() {
         return KeyEncoding.decode(bytes());
     }
 
@@ -81,11 +81,11 @@ final class Decoder {
         return version.equals(Version.ABSENT) ? Version.ABSENT : version;
     }
 
-    <T> @Nullable T optional(Supplier<T> reader) {
+    public <T> @Nullable T optional(Supplier<T> reader) {
         return flag() ? reader.get() : null;
     }
 
-    <T> List<T> list(Supplier<T> reader) {
+    public <T> List<T> list(Supplier<T> reader) {
         List<T> values = new ArrayList<>();
         for (int remaining = integer(); remaining > 0; remaining--) {
             values.add(reader.get());
