@@ -1,5 +1,8 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.FormedCluster;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Settings;
+import io.distsync.backend.raft.internal.disk.SnapshotFiles;
 import io.distsync.backend.raft.internal.state.StateSnapshot;
 import java.io.Closeable;
 import java.io.IOException;

@@ -4,6 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.FormedCluster;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Optional;

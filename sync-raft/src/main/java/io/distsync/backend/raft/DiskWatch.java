@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.raft.internal.state.Quota;

@@ -3,6 +3,8 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.CommandCodec;
 import io.distsync.backend.raft.internal.state.Lineage;

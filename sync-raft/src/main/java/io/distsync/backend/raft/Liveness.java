@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.time.TimeSource;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

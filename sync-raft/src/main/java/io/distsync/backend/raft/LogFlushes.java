@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.LogFiles;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,9 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Format;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,9 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Lineage;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Address;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.internal.log.LogEvent;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.error.BackendUnavailableException;

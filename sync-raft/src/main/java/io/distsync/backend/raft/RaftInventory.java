@@ -6,6 +6,8 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.admin.StaleActionException;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.message.Text;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,10 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.disk.DirectoryTakenException;
+import io.distsync.backend.raft.internal.disk.MemberDirectory;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.StateDigest;
 import io.distsync.backend.raft.internal.state.StateSnapshot;
 import io.distsync.error.BackendUnavailableException;

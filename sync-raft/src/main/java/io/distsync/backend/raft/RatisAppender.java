@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Peer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;

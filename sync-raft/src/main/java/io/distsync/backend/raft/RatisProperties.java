@@ -1,5 +1,7 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.MemberDirectory;
+import io.distsync.backend.raft.internal.disk.Settings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;

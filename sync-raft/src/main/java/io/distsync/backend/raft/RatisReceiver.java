@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.SnapshotFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;

@@ -1,6 +1,12 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.disk.Address;
+import io.distsync.backend.raft.internal.disk.FormedCluster;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
+import io.distsync.backend.raft.internal.disk.Tls;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;

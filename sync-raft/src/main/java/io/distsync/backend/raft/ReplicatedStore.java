@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.CommandCodec;
 import io.distsync.backend.raft.internal.state.Topics;

@@ -2,6 +2,8 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.VoteFile;
 import io.distsync.backend.raft.internal.state.Lineage;
 import io.distsync.backend.raft.internal.state.LogRecord;
 import io.distsync.backend.raft.internal.state.Topics;

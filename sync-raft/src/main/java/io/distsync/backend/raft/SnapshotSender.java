@@ -1,6 +1,8 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import io.distsync.backend.raft.internal.disk.MemberDirectory;
 import io.distsync.internal.message.Text;
 import java.io.IOException;
 import java.time.Duration;

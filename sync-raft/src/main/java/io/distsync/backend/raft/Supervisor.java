@@ -4,6 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.DamageException;
+import io.distsync.backend.raft.internal.disk.FormedCluster;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.MemberDirectory;
+import io.distsync.backend.raft.internal.disk.Peer;
+import io.distsync.backend.raft.internal.disk.Recovery;
+import io.distsync.backend.raft.internal.disk.Settings;
+import io.distsync.backend.raft.internal.disk.VoteFile;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.TimeSource;

@@ -4,6 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.RequestId;
 import io.distsync.backend.raft.internal.RaftLogEvent;
+import io.distsync.backend.raft.internal.disk.AppliedMark;
+import io.distsync.backend.raft.internal.disk.LogFiles;
+import io.distsync.backend.raft.internal.disk.MembershipFile;
+import io.distsync.backend.raft.internal.disk.Settings;
+import io.distsync.backend.raft.internal.disk.SnapshotFiles;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.LogRecord;
 import io.distsync.backend.raft.internal.state.StateDigest;

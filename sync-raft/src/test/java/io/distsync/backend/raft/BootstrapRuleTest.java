@@ -2,6 +2,9 @@ package io.distsync.backend.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.disk.FormedCluster;
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.raft.internal.state.Lineage;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
 import io.distsync.error.BackendUnavailableException;

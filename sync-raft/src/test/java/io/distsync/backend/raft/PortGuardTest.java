@@ -4,6 +4,7 @@ import static io.distsync.backend.raft.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.raft.internal.disk.Identity;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.UncheckedIOException;
 import java.util.Objects;

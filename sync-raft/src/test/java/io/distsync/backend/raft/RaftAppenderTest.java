@@ -8,6 +8,7 @@ import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;

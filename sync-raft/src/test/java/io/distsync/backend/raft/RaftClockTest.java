@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;

@@ -9,6 +9,7 @@ import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.File;
 import java.io.IOException;

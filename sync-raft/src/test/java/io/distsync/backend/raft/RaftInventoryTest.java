@@ -20,6 +20,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;

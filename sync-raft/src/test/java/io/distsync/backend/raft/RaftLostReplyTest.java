@@ -6,6 +6,7 @@ import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

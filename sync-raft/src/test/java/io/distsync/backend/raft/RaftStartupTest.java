@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.backend.raft.internal.disk.Address;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.io.IOException;

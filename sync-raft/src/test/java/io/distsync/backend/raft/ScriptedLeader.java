@@ -3,6 +3,8 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.raft.internal.disk.Identity;
+import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.state.StateSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.util.List;

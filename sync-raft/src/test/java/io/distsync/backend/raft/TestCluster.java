@@ -13,6 +13,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.raft.internal.disk.Address;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;

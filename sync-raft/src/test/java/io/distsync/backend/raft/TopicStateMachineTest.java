@@ -3,6 +3,8 @@ package io.distsync.backend.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.raft.internal.disk.Address;
+import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.LogRecord;
 import io.distsync.backend.raft.internal.state.Proposal;
 import io.distsync.backend.raft.internal.state.Topics;

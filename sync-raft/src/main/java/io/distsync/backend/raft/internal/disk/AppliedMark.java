@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The mark trails the log, so it needs no {@code fsync}. A missing or torn mark proves nothing and counts as absent.
  */
-record AppliedMark(Path storage) {
+public record AppliedMark(Path storage) {
 
     private static final Logger log = LoggerFactory.getLogger(AppliedMark.class);
 
     /** Returns the index, or -1. */
-    long read() throws IOException {
+    public long read() throws IOException {
         byte[] bytes = Files.exists(file()) ? Files.readAllBytes(file()) : new byte[0];
         ByteBuffer content = ByteBuffer.wrap(bytes);
         return bytes.length == 2 * Long.BYTES && content.getLong(0) == ~content.getLong(Long.BYTES)
@@ -27,7 +27,7 @@ record AppliedMark(Path storage) {
                 : -1;
     }
 
-    void write(long index) {
+    public void write(long index) {
         byte[] content = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(index)
                 .putLong(~index)

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import static java.util.Objects.requireNonNull;
 
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The snapshot files of a member, in the layout that Ratis sends to other members. */
-final class SnapshotFiles extends SimpleStateMachineStorage {
+public final class SnapshotFiles extends SimpleStateMachineStorage {
 
     /*
      * Threads. One thread writes snapshots. Ratis may replace the whole snapshot directory at the same time, so the
@@ -47,7 +47,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     private volatile @Nullable SingleFileSnapshotInfo latest;
     private boolean installing;
 
-    SnapshotFiles(Path root) {
+    public SnapshotFiles(Path root) {
         this.root = root;
     }
 
@@ -94,7 +94,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         return file.map(SnapshotFiles::indexOf).orElse(-1L);
     }
 
-    static long indexOf(Path file) {
+    public static long indexOf(Path file) {
         return positionOf(file).getIndex();
     }
 
@@ -117,14 +117,14 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /** Forces the part of a snapshot that a transfer has delivered so far. */
-    void forceTransfer(String requestId) throws IOException {
+    public void forceTransfer(String requestId) throws IOException {
         for (Path transfer : directoriesOf(requestId)) {
             DurableFiles.forceAll(transfer);
         }
     }
 
     /** Deletes the remains of one transfer. Ratis uses a new directory for each attempt and keeps those that fail. */
-    synchronized void discardTransfer(String requestId) {
+    public synchronized void discardTransfer(String requestId) {
         try {
             for (Path transfer : directoriesOf(requestId)) {
                 FileUtils.deleteFully(transfer);
@@ -152,18 +152,18 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         return latest;
     }
 
-    long latestIndex() {
+    public long latestIndex() {
         SingleFileSnapshotInfo snapshot = latest;
         return snapshot == null ? -1 : snapshot.getIndex();
     }
 
-    long latestBytes() {
+    public long latestBytes() {
         SingleFileSnapshotInfo snapshot = latest;
         return snapshot == null ? 0 : snapshot.getFile().getFileSize();
     }
 
     /** Reads the latest snapshot in the directory, and ends an installation. */
-    synchronized StateSnapshot load() throws IOException {
+    public synchronized StateSnapshot load() throws IOException {
         DurableFiles.force(root);
         SingleFileSnapshotInfo snapshot = loadLatestSnapshot();
         latest = snapshot;
@@ -173,13 +173,13 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /** Forces a received snapshot to disk. Ratis omits this step before it deletes the log. */
-    synchronized void beginInstallation() throws IOException {
+    public synchronized void beginInstallation() throws IOException {
         DurableFiles.forceAll(getTmpDir().toPath());
         installing = true;
     }
 
     /** Stores a snapshot, even in place of one with the same index, unless the leader has sent a newer one in the meantime. */
-    void write(StateSnapshot snapshot, TermIndex position) throws IOException {
+    public void write(StateSnapshot snapshot, TermIndex position) throws IOException {
         Path temporary = root.resolve(TEMPORARY);
         try {
             MD5Hash checksum;

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * reading and writing that file. A member would then count votes with an outdated configuration. This class fails
  * instead, and restores the file of Ratis before each start.
  */
-final class MembershipFile {
+public final class MembershipFile {
 
     /* Threads. The monitor guards the file. */
 
@@ -25,7 +25,7 @@ final class MembershipFile {
     private final Path ratis;
     private long storedIndex = -1;
 
-    MembershipFile(Path storage) {
+    public MembershipFile(Path storage) {
         own = storage.resolve("membership");
         ratis = storage.resolve(MemberDirectory.LOG).resolve("raft-meta.conf");
     }
@@ -35,7 +35,7 @@ final class MembershipFile {
     }
 
     /** Stores a configuration entry. It ignores an entry of the old log after the entry of an arriving snapshot. */
-    synchronized void store(LogEntryProto entry) throws IOException {
+    public synchronized void store(LogEntryProto entry) throws IOException {
         if (entry.getIndex() >= storedIndex) {
             byte[] content = entry.toByteArray();
             DurableFiles.write(

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import io.distsync.backend.raft.internal.RaftLogEvent;
 import java.io.IOException;
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings the files of a member into a state that Ratis can open safely. It runs before each start of the server. */
-final class Recovery {
+public final class Recovery {
 
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
 
@@ -20,7 +20,7 @@ final class Recovery {
      *
      * @throws DamageException if the member may have lost something that it acknowledged
      */
-    static void run(MemberDirectory directory, Path storage, Settings settings) throws IOException {
+    public static void run(MemberDirectory directory, Path storage, Settings settings) throws IOException {
         new VoteFile(storage).verify();
         long snapshotIndex = new SnapshotFiles(storage).recover();
         LogFiles files = new LogFiles(storage);

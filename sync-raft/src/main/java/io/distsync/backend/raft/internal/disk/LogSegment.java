@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster of the directory, or {@code null} while the directory is empty
  */
-record Identity(String clusterName, Peer self, @Nullable FormedCluster cluster) {
+public record Identity(
+        String clusterName, Peer self, @Nullable FormedCluster cluster) {
 
     static Identity create(Settings settings) {
         String id = settings.name() + "~"
@@ -35,7 +36,7 @@ record Identity(String clusterName, Peer self, @Nullable FormedCluster cluster) 
     }
 
     /** Returns whether the peer uses this directory, at any address. */
-    boolean sharesDirectoryWith(Peer peer) {
+    public boolean sharesDirectoryWith(Peer peer) {
         return directoryId(self).equals(directoryId(peer));
     }
 
@@ -43,7 +44,7 @@ record Identity(String clusterName, Peer self, @Nullable FormedCluster cluster) 
         return peer.id().replaceFirst("\\+.*", "");
     }
 
-    Identity withSelf(Peer peer) {
+    public Identity withSelf(Peer peer) {
         return new Identity(clusterName, peer, cluster);
     }
 
@@ -52,17 +53,17 @@ record Identity(String clusterName, Peer self, @Nullable FormedCluster cluster) 
     }
 
     /** Returns whether the other member belongs to another cluster. */
-    boolean isForeign(Identity other) {
+    public boolean isForeign(Identity other) {
         return !clusterName.equals(other.clusterName)
                 || (cluster != null && other.cluster != null && !cluster.equals(other.cluster));
     }
 
-    void write(Encoder out) {
+    public void write(Encoder out) {
         self.write(out.text(clusterName));
         out.optional(cluster, present -> present.write(out));
     }
 
-    static Identity read(Decoder in) {
+    public static Identity read(Decoder in) {
         return new Identity(in.text(), Peer.read(in), in.optional(() -> FormedCluster.read(in)));
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
@@ -12,11 +12,11 @@ import org.apache.ratis.protocol.RaftPeer;
  *
  * @param id the Raft id: the name, {@code ~} and a suffix that identifies the directory; see {@link Identity}
  */
-record Peer(String id, String address, boolean voter) {
+public record Peer(String id, String address, boolean voter) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
-    static String checkName(String what, String name) {
+    public static String checkName(String what, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(what + " must have 1 to 100 characters of A-Z a-z 0-9 . _ -, but is '"
                     + Text.printable(name) + "'");
@@ -24,15 +24,15 @@ record Peer(String id, String address, boolean voter) {
         return name;
     }
 
-    static String nameOf(String id) {
+    public static String nameOf(String id) {
         return id.substring(0, id.indexOf('~'));
     }
 
-    String name() {
+    public String name() {
         return nameOf(id);
     }
 
-    RaftPeer toRatis() {
+    public RaftPeer toRatis() {
         return RaftPeer.newBuilder()
                 .setId(id)
                 .setAddress(address)
@@ -40,11 +40,11 @@ record Peer(String id, String address, boolean voter) {
                 .build();
     }
 
-    void write(Encoder out) {
+    public void write(Encoder out) {
         out.text(id).text(address).flag(voter);
     }
 
-    static Peer read(Decoder in) {
+    public static Peer read(Decoder in) {
         return new Peer(in.text(), in.text(), in.flag());
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.raft.internal.RaftLogEvent;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rebuilds the state from a member's files, without a server and without writing. */
-final class OfflineReader {
+public final class OfflineReader {
 
     private static final Logger log = LoggerFactory.getLogger(OfflineReader.class);
 
@@ -41,7 +41,7 @@ final class OfflineReader {
      * @param lastWritten the leader's wall clock in the last proposal, or the time of the snapshot if it contains that proposal
      * @param unconfirmed the number of proposals that the member does not know to be committed
      */
-    record WholeLog(Topics topics, TermIndex end, Instant lastWritten, long unconfirmed) {}
+    public record WholeLog(Topics topics, TermIndex end, Instant lastWritten, long unconfirmed) {}
 
     private OfflineReader(Path storage) throws IOException {
         MemberDirectory.checkLogExists(storage);
@@ -54,7 +54,7 @@ final class OfflineReader {
     }
 
     /** Returns the committed entries of a topic. The page has {@code more} if the replay ended at a damaged log entry. */
-    static Page read(Path directory, String topic) {
+    public static Page read(Path directory, String topic) {
         try {
             Identity identity = MemberDirectory.readIdentity(directory);
             FormedCluster cluster = identity == null ? null : identity.cluster();
@@ -89,7 +89,7 @@ final class OfflineReader {
      * Applies the whole log. A member learns of a commit after the client does, so the unconfirmed entries may be acknowledged
      * ones. Each log is a history that some leader has ordered, so the state is consistent either way.
      */
-    static WholeLog readWholeLog(Path storage) throws IOException {
+    public static WholeLog readWholeLog(Path storage) throws IOException {
         OfflineReader reader = new OfflineReader(storage);
         reader.replayConfirmed();
         reader.applyUpTo(new AppliedMark(storage).read());

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,23 +10,27 @@ import java.util.Properties;
  * The file in which Ratis stores the term and the vote of a member. Ratis replaces it even if writing the new content has failed,
  * so an election on a full disk leaves it empty.
  */
-final class VoteFile {
+public final class VoteFile {
 
-    /** @param votedFor the id of a member, or an empty text */
-    record Vote(long term, String votedFor) {}
+    /**
+     * The vote of a member in a term.
+     *
+     * @param votedFor the id of a member, or an empty text
+     */
+    public record Vote(long term, String votedFor) {}
 
     private final Path file;
 
-    VoteFile(Path storage) {
+    public VoteFile(Path storage) {
         file = storage.resolve(MemberDirectory.LOG).resolve("raft-meta");
     }
 
-    boolean isEmpty() throws IOException {
+    public boolean isEmpty() throws IOException {
         return Files.exists(file) && Files.size(file) == 0;
     }
 
     /** Writes the vote that a stopped server had in memory, if the file has lost its content. */
-    void restore(Vote vote) throws IOException {
+    public void restore(Vote vote) throws IOException {
         if (isEmpty()) {
             Properties properties = new Properties();
             properties.setProperty("term", Long.toString(vote.term()));

@@ -1,11 +1,11 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 
 /** Thrown when the files of a member are damaged, so that the member may have lost entries that it acknowledged. */
-final class DamageException extends IOException {
+public final class DamageException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,7 @@ final class DamageException extends IOException {
     }
 
     /** Returns the damage among the causes of a failure, if there is any. */
-    static Optional<DamageException> among(Throwable failure) {
+    public static Optional<DamageException> among(Throwable failure) {
         return Throwables.getCausalChain(failure).stream()
                 .filter(DamageException.class::isInstance)
                 .map(DamageException.class::cast)
@@ -31,12 +31,12 @@ final class DamageException extends IOException {
     }
 
     /** Returns the index of the first damaged log entry, or -1. */
-    long entryIndex() {
+    public long entryIndex() {
         return entryIndex;
     }
 
     /** Returns what an operator can do if no other member can replace the files. */
-    String remedy() {
+    public String remedy() {
         return entryIndex < 0
                 ? "restore a backup"
                 : "restore a backup, or start with sync.raft.discard-log-from=" + entryIndex

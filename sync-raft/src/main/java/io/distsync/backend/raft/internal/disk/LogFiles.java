@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,12 +13,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LogSegment}s of the Ratis log. Reading and repairing require that no server uses them. */
-record LogFiles(Path storage) {
+public record LogFiles(Path storage) {
 
     private static final String REQUIRED = "log-required";
 
     /** Records whether the log has entries, so that a member does not vote after losing its segments. */
-    void setRequired(boolean required) {
+    public void setRequired(boolean required) {
         try {
             if (required) {
                 Files.write(storage.resolve(REQUIRED), new byte[0]);
@@ -32,13 +32,12 @@ record LogFiles(Path storage) {
     }
 
     /** Forces the directory of the log, which also holds the term and the vote. */
-    void forceDirectory() throws IOException {
+    public void forceDirectory() throws IOException {
         DurableFiles.force(storage.resolve(MemberDirectory.LOG));
     }
 
     /** Forces the directory entry of the open segment, and returns its path. */
-    @Nullable
-    Path forceOpenSegment() throws IOException {
+    public @Nullable Path forceOpenSegment() throws IOException {
         Optional<Path> open = segments().stream()
                 .filter(LogSegment::isOpen)
                 .map(LogSegment::file)
@@ -104,7 +103,7 @@ record LogFiles(Path storage) {
     }
 
     /** Removes a damaged entry and all later ones. */
-    void discardFrom(long index) throws IOException {
+    public void discardFrom(long index) throws IOException {
         new AppliedMark(storage).delete();
         setRequired(false);
         List<LogSegment> segments = segments();

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
@@ -16,10 +16,10 @@ import org.apache.ratis.protocol.RaftPeer;
  * @param id a random id, which distinguishes clusters with the same name
  * @param founders the first Raft configuration
  */
-record FormedCluster(UUID id, List<Peer> founders) {
+public record FormedCluster(UUID id, List<Peer> founders) {
 
     /** Returns the directory in which Ratis keeps the log and the snapshots. */
-    Path storage(Path memberDirectory) {
+    public Path storage(Path memberDirectory) {
         return memberDirectory.resolve(MemberDirectory.RATIS).resolve(id.toString());
     }
 
@@ -27,7 +27,7 @@ record FormedCluster(UUID id, List<Peer> founders) {
      * Returns the configuration that Ratis uses whenever it knows no other. It is empty, so that the member cannot vote,
      * except for a founder that has not applied any configuration yet. The founders may long have lost their majority.
      */
-    RaftGroup initialGroup(Peer self, Path memberDirectory) {
+    public RaftGroup initialGroup(Peer self, Path memberDirectory) {
         boolean founding = founders.stream().anyMatch(founder -> founder.id().equals(self.id()))
                 && !new MembershipFile(storage(memberDirectory)).exists();
         List<Peer> peers = founding ? founders : List.of();
@@ -39,7 +39,7 @@ record FormedCluster(UUID id, List<Peer> founders) {
      * Returns the only founder, if there is one, at its configured address. The first log entry may list it at an address
      * from before the cluster grew, and Ratis keeps the first address that it learns for an id.
      */
-    List<RaftPeer> loneFounderAt(Map<String, Address> voters) {
+    public List<RaftPeer> loneFounderAt(Map<String, Address> voters) {
         Address address = founders.size() == 1 ? voters.get(founders.get(0).name()) : null;
         return address == null
                 ? List.of()

@@ -1,6 +1,6 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
-import io.distsync.backend.raft.DirectoryTakenException.Owner;
+import io.distsync.backend.raft.internal.disk.DirectoryTakenException.Owner;
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
 import java.io.Closeable;
@@ -18,16 +18,16 @@ import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /** The locked directory of a running member. It holds the {@link Identity} and the files of Ratis. */
-final class MemberDirectory implements AutoCloseable {
+public final class MemberDirectory implements AutoCloseable {
 
     /* Threads. Only the supervisor changes the identity. Any thread may read it. */
 
-    static final String RATIS = "ratis";
+    public static final String RATIS = "ratis";
     static final String LOG = RaftStorageDirectory.CURRENT_DIR_NAME;
-    static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
+    public static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
 
     /** The largest step in which Ratis extends a log segment. */
-    static final int PREALLOCATED_BYTES = 1 << 20;
+    public static final int PREALLOCATED_BYTES = 1 << 20;
 
     private static final String IDENTITY = "identity";
     private static final String REMEDY =
@@ -47,7 +47,7 @@ final class MemberDirectory implements AutoCloseable {
         this.identity = identity;
     }
 
-    static MemberDirectory open(Settings settings) throws IOException {
+    public static MemberDirectory open(Settings settings) throws IOException {
         Path given = settings.directory();
         Path path = (Files.isDirectory(given) ? given : Files.createDirectories(given)).toRealPath();
         if (!OPEN.add(path)) {
@@ -70,7 +70,7 @@ final class MemberDirectory implements AutoCloseable {
      *
      * @throws IOException if a member is running in the directory
      */
-    static Closeable lockForReading(Path directory) throws IOException {
+    public static Closeable lockForReading(Path directory) throws IOException {
         Path path = directory.toRealPath();
         IOException inUse = new IOException("a running member uses the directory; stop it first");
         if (!OPEN.add(path)) {
@@ -96,7 +96,7 @@ final class MemberDirectory implements AutoCloseable {
         OPEN.remove(path);
     }
 
-    static @Nullable Identity readIdentity(Path directory) throws IOException {
+    public static @Nullable Identity readIdentity(Path directory) throws IOException {
         Path file = directory.resolve(IDENTITY);
         if (Files.notExists(file)) {
             if (!DurableFiles.list(directory.resolve(RATIS)).isEmpty()) {
@@ -152,17 +152,17 @@ final class MemberDirectory implements AutoCloseable {
         }
     }
 
-    Identity identity() {
+    public Identity identity() {
         return identity;
     }
 
-    void save(Identity changed) throws IOException {
+    public void save(Identity changed) throws IOException {
         DurableFiles.write(path.resolve(IDENTITY), Encoder.encode(out -> changed.write(out.number(FORMAT))));
         identity = changed;
     }
 
     /** Binds the directory to a cluster. The log directory comes first, so its later absence proves a loss. */
-    void join(FormedCluster cluster) throws IOException {
+    public void join(FormedCluster cluster) throws IOException {
         FileUtils.deleteFully(path.resolve(RATIS));
         Files.createDirectories(cluster.storage(path).resolve(LOG));
         DurableFiles.forceAll(path.resolve(RATIS));
@@ -170,7 +170,7 @@ final class MemberDirectory implements AutoCloseable {
     }
 
     /** Verifies that the log exists and the disk accepts writes. Ratis would recreate a lost log and vote without it. */
-    void verify() throws IOException {
+    public void verify() throws IOException {
         FormedCluster cluster = identity.cluster();
         if (cluster != null) {
             checkLogExists(cluster.storage(path));
@@ -208,7 +208,7 @@ final class MemberDirectory implements AutoCloseable {
     }
 
     /** Moves the files into a new member directory inside this one, and returns it. The member is then new and empty. */
-    Path setAside(Settings settings) throws IOException {
+    public Path setAside(Settings settings) throws IOException {
         Path copy = createCopyDirectory();
         save(Identity.create(settings)); // comes first, because the old id must never start without its log
         Files.move(path.resolve(RATIS), copy.resolve(RATIS));

@@ -1,11 +1,11 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 /** Thrown when a member cannot open its directory, because the directory has another owner. */
-final class DirectoryTakenException extends IllegalStateException {
+public final class DirectoryTakenException extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;
 
-    enum Owner {
+    public enum Owner {
         RUNNING_MEMBER,
         OTHER_CLUSTER,
         OTHER_MEMBER
@@ -18,7 +18,7 @@ final class DirectoryTakenException extends IllegalStateException {
         this.owner = owner;
     }
 
-    Owner owner() {
+    public Owner owner() {
         return owner;
     }
 }

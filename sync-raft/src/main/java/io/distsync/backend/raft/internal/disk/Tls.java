@@ -1,4 +1,4 @@
-package io.distsync.backend.raft;
+package io.distsync.backend.raft.internal.disk;
 
 import java.net.Socket;
 import java.security.Principal;
@@ -13,10 +13,10 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /** Mutual TLS with managers that may change at run time. */
-record Tls(Supplier<X509ExtendedKeyManager> keys, Supplier<X509ExtendedTrustManager> trust) {
+public record Tls(Supplier<X509ExtendedKeyManager> keys, Supplier<X509ExtendedTrustManager> trust) {
 
     /** Selects the JDK's provider, because the default of Ratis needs a native library. */
-    GrpcTlsConfig toRatis() {
+    public GrpcTlsConfig toRatis() {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(new CurrentKeys())
                 .setTrustManager(new CurrentTrust())
