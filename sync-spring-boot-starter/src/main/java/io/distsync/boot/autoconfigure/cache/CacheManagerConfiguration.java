@@ -2,6 +2,8 @@ package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.internal.cache.CacheValueFormat;
+import io.distsync.boot.internal.cache.TrustedClasses;
 import io.distsync.cache.SyncCaches;
 import io.distsync.time.TimeSource;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.boot.internal.cache.TrustedClasses;
 import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
 import io.distsync.error.BackendUnavailableException;

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.boot.internal.cache.TrustedClasses;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.time.TimeSource;

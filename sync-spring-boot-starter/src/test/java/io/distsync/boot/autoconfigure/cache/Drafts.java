@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A bean with mutable results in a cache that returns copies. */
-class Drafts {
+public class Drafts {
 
     static final String CACHE = "drafts";
 

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.boot.internal.cache.SampleValues;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

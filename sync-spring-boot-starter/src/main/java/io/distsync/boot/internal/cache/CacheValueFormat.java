@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.cache.CacheFormat;
@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The encoder decodes each result once, so a value that fails to decode never reaches another node.
  */
-final class CacheValueFormat implements CacheFormat<Object> {
+public final class CacheValueFormat implements CacheFormat<Object> {
 
     static final String ENUM = "enum";
     static final String CONSTANT = "constant";
@@ -37,7 +37,7 @@ final class CacheValueFormat implements CacheFormat<Object> {
 
     private final TrustedClasses trusted;
 
-    CacheValueFormat(TrustedClasses trusted) {
+    public CacheValueFormat(TrustedClasses trusted) {
         this.trusted = trusted;
     }
 

@@ -1,15 +1,15 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
-import io.distsync.boot.autoconfigure.cache.SampleValues.Access;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Category;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Cell;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Folder;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Link;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Order;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Pair;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Person;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Retrying;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Unit;
+import io.distsync.boot.internal.cache.SampleValues.Access;
+import io.distsync.boot.internal.cache.SampleValues.Category;
+import io.distsync.boot.internal.cache.SampleValues.Cell;
+import io.distsync.boot.internal.cache.SampleValues.Folder;
+import io.distsync.boot.internal.cache.SampleValues.Link;
+import io.distsync.boot.internal.cache.SampleValues.Order;
+import io.distsync.boot.internal.cache.SampleValues.Pair;
+import io.distsync.boot.internal.cache.SampleValues.Person;
+import io.distsync.boot.internal.cache.SampleValues.Retrying;
+import io.distsync.boot.internal.cache.SampleValues.Unit;
 import io.distsync.testsupport.random.RandomValues;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.AbstractAggregateRoot;
 
 /** Classes of cached values. */
-final class SampleValues {
+public final class SampleValues {
 
     private SampleValues() {}
 
@@ -45,12 +45,12 @@ final class SampleValues {
     }
 
     /** Lacks equals, and has both constants and other instances. */
-    static final class Unit {
+    public static final class Unit {
         static final Unit METRE = new Unit("m");
 
         final String symbol;
 
-        Unit(String symbol) {
+        public Unit(String symbol) {
             this.symbol = symbol;
         }
     }

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import java.io.File;
 import java.math.BigDecimal;

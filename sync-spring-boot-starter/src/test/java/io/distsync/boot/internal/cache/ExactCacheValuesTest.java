@@ -1,20 +1,21 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Access;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Category;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Folder;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Link;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Order;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Pair;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Person;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Retrying;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Unit;
-import io.distsync.boot.autoconfigure.cache.ValueGraphs.Difficulty;
+import io.distsync.boot.autoconfigure.cache.Drafts;
+import io.distsync.boot.internal.cache.SampleValues.Access;
+import io.distsync.boot.internal.cache.SampleValues.Category;
+import io.distsync.boot.internal.cache.SampleValues.Folder;
+import io.distsync.boot.internal.cache.SampleValues.Link;
+import io.distsync.boot.internal.cache.SampleValues.Order;
+import io.distsync.boot.internal.cache.SampleValues.Pair;
+import io.distsync.boot.internal.cache.SampleValues.Person;
+import io.distsync.boot.internal.cache.SampleValues.Retrying;
+import io.distsync.boot.internal.cache.SampleValues.Unit;
+import io.distsync.boot.internal.cache.ValueGraphs.Difficulty;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;

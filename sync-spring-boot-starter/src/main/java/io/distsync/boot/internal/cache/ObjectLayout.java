@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

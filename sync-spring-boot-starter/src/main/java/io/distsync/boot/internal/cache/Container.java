@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.cache.AccessOrder;
 import java.lang.reflect.Modifier;

@@ -1,11 +1,11 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.PayloadFormat;
-import io.distsync.boot.autoconfigure.cache.SampleValues.Access;
-import io.distsync.boot.autoconfigure.cache.ValueGraphs.Difficulty;
+import io.distsync.boot.internal.cache.SampleValues.Access;
+import io.distsync.boot.internal.cache.ValueGraphs.Difficulty;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.random.RandomTrials;
 import java.io.IOException;
@@ -27,6 +27,7 @@ import org.springframework.beans.BeanUtils;
 @ValueSource(strings = {"7b9415ca", "0.2.0"})
 class CacheValueReleaseTest {
 
+    private static final String RELEASED_PACKAGE = "io.distsync.boot.autoconfigure.cache";
     private static final List<String> PACKAGES = List.of("io.distsync", "java");
 
     private final ReleaseLoader loader;
@@ -98,10 +99,10 @@ class CacheValueReleaseTest {
 
     @SuppressWarnings("unchecked") // The released class implements this type.
     private PayloadFormat<Object> releasedFormat() throws ReflectiveOperationException {
-        Class<?> trust = loader.loadClass(TrustedClasses.class.getName());
+        Class<?> trust = loader.loadClass(RELEASED_PACKAGE + ".TrustedClasses");
         Constructor<?> trusting = trust.getDeclaredConstructor(Collection.class, ClassLoader.class);
         return (PayloadFormat<Object>) BeanUtils.instantiateClass(
-                loader.loadClass(CacheValueFormat.class.getName()).getDeclaredConstructor(trust),
+                loader.loadClass(RELEASED_PACKAGE + ".CacheValueFormat").getDeclaredConstructor(trust),
                 BeanUtils.instantiateClass(trusting, PACKAGES, getClass().getClassLoader()));
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.cache;
+package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.cache.ConstantSearch;
 import java.lang.reflect.Method;
@@ -20,7 +20,7 @@ import org.springframework.util.ReflectionUtils;
  * The classes that a stored value may name: classes in trusted packages, declared result types with the types of their
  * fields, and classes that this node has cached itself. No other name reaches a class loader.
  */
-final class TrustedClasses {
+public final class TrustedClasses {
 
     /* Threads. The class is thread-safe. A read that races with the trust in its class counts as a miss. */
 
@@ -30,13 +30,13 @@ final class TrustedClasses {
     private final Set<Type> visited = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> services = ConcurrentHashMap.newKeySet();
 
-    TrustedClasses(Collection<String> packages, @Nullable ClassLoader loader) {
+    public TrustedClasses(Collection<String> packages, @Nullable ClassLoader loader) {
         this.prefixes = packages.stream().map(name -> name + ".").toList();
         this.loader = loader;
     }
 
     /** Trusts the result type of a cached method, and the constants of its class. */
-    void trustResultOf(Method method) {
+    public void trustResultOf(Method method) {
         trust(method.getGenericReturnType());
         if (!services.contains(method.getDeclaringClass())) {
             services.add(method.getDeclaringClass());
@@ -49,7 +49,7 @@ final class TrustedClasses {
     }
 
     /** Trusts a type that comes from the application's code, with its type arguments and its field types. */
-    void trust(Type type) {
+    public void trust(Type type) {
         if (visited.contains(type) || !visited.add(type)) {
             return;
         }
