@@ -23,6 +23,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.event.AppendResult;
+import io.distsync.event.EventsGoneException;
+import io.distsync.event.Expected;
+import io.distsync.event.WrongVersionException;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.read.TopicViews;
 import io.distsync.internal.service.OwnerDeclarations;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,8 +57,10 @@ class ArchitectureTest {
     private static final String SPI = "io.distsync.backend";
     private static final String SUPPORT = "io.distsync.backend.support..";
     private static final String LOCAL = "io.distsync.backend.local..";
-    private static final String REDIS = "io.distsync.backend.redis..";
+    private static final String REDIS_API = "io.distsync.backend.redis";
+    private static final String REDIS = REDIS_API + "..";
     private static final String KAFKA = "io.distsync.backend.kafka..";
+    private static final String EVENT_API = "io.distsync.event";
     private static final String VERSION = "io.distsync.version..";
     private static final String TEXT = "io.distsync.internal.text..";
     private static final String VALUE = "io.distsync.internal.value..";
@@ -80,16 +87,21 @@ class ArchitectureTest {
 
     /**
      * The classes of the root package that delegate to the engine. The engine takes and returns API types, so these classes
-     * close a cycle of packages. It is the only such cycle, and it contains no cycle of classes.
+     * close a cycle of packages. That cycle contains no cycle of classes.
      */
     private static final DescribedPredicate<JavaClass> FACADES =
             belongToAnyOf(SyncService.class, DefaultSyncMap.class, CommitBuilder.class);
+
+    /** The values and exceptions that the parts of the event store take, return and throw. */
+    private static final DescribedPredicate<JavaClass> EVENT_VALUES =
+            belongToAnyOf(Expected.class, AppendResult.class, WrongVersionException.class, EventsGoneException.class);
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().assignedFrom(new OneSlicePerPackage())
             .should()
             .beFreeOfCycles()
             .ignoreDependency(FACADES, resideInAnyPackage(ENGINE))
+            .ignoreDependency(resideInAPackage(EVENT_API + ".internal.*"), EVENT_VALUES)
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 
@@ -138,6 +150,33 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(ENGINE)
                     .and(not(belongToAnyOf(RecipeMap.class, RawTopic.class, OwnerDeclarations.class, FirstLoad.class))))
             .because("a recipe is built on the API, and must not depend on how the engine works");
+
+    @ArchTest
+    static final ArchRule eventFormatStandsAlone = new Part(EVENT_API, "format").mayUse(List.of());
+
+    @ArchTest
+    static final ArchRule eventReadersUseTheFormat =
+            new Part(EVENT_API, "read").mayUse(List.of("format"), EventsGoneException.class);
+
+    @ArchTest
+    static final ArchRule eventAppenderUsesTheFormatAndReaders = new Part(EVENT_API, "append")
+            .mayUse(List.of("format", "read"), Expected.class, AppendResult.class, WrongVersionException.class);
+
+    @ArchTest
+    static final ArchRule cacheKeysStandAlone = new Part("io.distsync.cache", "key").mayUse(List.of());
+
+    @ArchTest
+    static final ArchRule redisScriptsStandAlone = new Part(REDIS_API, "script").mayUse(List.of());
+
+    @ArchTest
+    static final ArchRule redisConnectionsUseScripts = new Part(REDIS_API, "connection").mayUse(List.of("script"));
+
+    @ArchTest
+    static final ArchRule redisSentinelUsesConnections = new Part(REDIS_API, "sentinel").mayUse(List.of("connection"));
+
+    @ArchTest
+    static final ArchRule redisCacheUsesConnectionsAndScripts =
+            new Part(REDIS_API, "cache").mayUse(List.of("connection", "script"));
 
     @ArchTest
     static final ArchRule spiDependsOnLeavesOnly = classes()
@@ -302,6 +341,52 @@ class ArchitectureTest {
                 .filteredOn(types -> !types.stream().allMatch(type -> api.contains("type " + type + " ")))
                 .as("types that share a simple name")
                 .isEmpty();
+    }
+
+    @Test
+    void onlyTwinsUsesInternalsOfTheJdk() {
+        assertThat(publishedSourcesWith("\\b(sun|jdk\\.internal)\\.[a-z]")).containsExactly("Twins");
+    }
+
+    /** Any release of another library may rename a private field, so each such access needs a test and an entry here. */
+    @Test
+    void onlyKnownClassesLookUpAPrivateFieldByName() {
+        assertThat(publishedSourcesWith("\\b(getDeclaredField|findField|privateLookupIn)\\b|DirectFieldAccess"))
+                .containsExactlyInAnyOrder(
+                        // Fields of Ratis and of Spring Security.
+                        "RatisServer", "ServletSecurity",
+                        // Components of the application's records.
+                        "DeepCopy", "ObjectLayout");
+    }
+
+    @Test
+    void onlyKnownClassesOpenPrivateMembers() {
+        assertThat(publishedSourcesWith("\\b((set|trySet|make)Accessible|accessibleConstructor)\\b"))
+                .containsExactlyInAnyOrder(
+                        "RatisServer",
+                        // The application's states, keys, values and properties.
+                        "ApplicationFields",
+                        "ConstantSearch",
+                        "DeepCopy",
+                        "InitialStates",
+                        "KeyAnalysis",
+                        "ObjectGraph",
+                        "ObjectLayout",
+                        "SerializedValue",
+                        "Topic",
+                        "Twins",
+                        "ValueOutline",
+                        // The application's annotated methods.
+                        "JobCall",
+                        "ListenerTarget");
+    }
+
+    /** Searches the sources, because they cover all modules and show the names that are only strings. */
+    private static Stream<String> publishedSourcesWith(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        return Repository.publishedSources().stream()
+                .filter(source -> pattern.matcher(Repository.read(source)).find())
+                .map(source -> source.getFileName().toString().replace(".java", ""));
     }
 
     private static Stream<String> topLevelTypes(String sourceDirectory) {

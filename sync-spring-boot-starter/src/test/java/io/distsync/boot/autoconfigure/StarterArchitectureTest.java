@@ -203,4 +203,24 @@ class StarterArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("io.distsync.backend.support..", "io.distsync.internal.backend..")
                     .and(not(belongToAnyOf(SimulatedConnection.class))))
             .because("the starter must use only the public API, the backend builders and the connection for tests");
+
+    @ArchTest
+    static final ArchRule partsOfBackendsAndRecipesAreNotUsed = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.distsync.backend.*.internal..", "io.distsync.event.internal..", "io.distsync.cache.internal..")
+            .because("their types are public only for the package above them");
+
+    @ArchTest
+    static final ArchRule cacheValueFormatStandsAlone = classes()
+            .that()
+            .resideInAPackage("io.distsync.boot.internal.cache")
+            .should()
+            .onlyDependOnClassesThat(
+                    resideInAPackage("io.distsync.boot.internal.cache").or(not(resideInAPackage("io.distsync.boot.."))))
+            .andShould()
+            .onlyHaveDependentClassesThat()
+            .resideInAnyPackage("io.distsync.boot.internal.cache", "io.distsync.boot.autoconfigure.cache")
+            .because("the format serves only Spring's caches, and must not depend on how they are configured");
 }
