@@ -94,6 +94,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private final Names names;
     private final Scheduler scheduler;
     private final int maxPayloadBytes;
+    private final boolean waitsForReplicas;
     private final Feeds feeds;
     private final ConcurrencyLimit followerReads = new ConcurrencyLimit(MAX_FOLLOWER_READS);
     private final Topology topology;
@@ -114,6 +115,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         names = new Names(
                 builder.prefix, builder.cluster != null, builder.uri.getDatabase(), builder.broadcaster != null);
         maxPayloadBytes = builder.maxPayloadBytes;
+        waitsForReplicas = builder.replicas > 0;
         RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
         closeClient = builder.closeClient;
         ServerSettings settings = builder.serverSettings(driver);
@@ -325,6 +327,9 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     public BackendInfo info() {
         Map<String, String> details = new HashMap<>(topology.details());
         details.put(BackendInfo.EVENT_CAPACITY, Long.toString(EVENT_CAPACITY));
+        if (!waitsForReplicas) {
+            details.put(BackendInfo.FAILOVER_LOSES, "unless sync.redis.replicas is set");
+        }
         Instant unreachableSince = topology.unreachableSince();
         if (unreachableSince != null && topology.mayRespond()) {
             details.put(BackendInfo.MAY_RESPOND, "true");

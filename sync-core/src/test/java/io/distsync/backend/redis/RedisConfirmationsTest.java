@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
@@ -31,6 +32,16 @@ import org.junit.jupiter.api.Test;
 @ServerTest
 @FullBuildTest
 class RedisConfirmationsTest extends DurableRedisTestCase {
+
+    @Test
+    void backendDeclaresLossesUnlessItWaitsForReplicas() {
+        try (SyncBackend plain = builder().build();
+                SyncBackend replicated =
+                        builder().waitForReplicas(1, Duration.ofMillis(300)).build()) {
+            assertThat(plain.info().details()).containsKey(BackendInfo.FAILOVER_LOSES);
+            assertThat(replicated.info().details()).doesNotContainKey(BackendInfo.FAILOVER_LOSES);
+        }
+    }
 
     @Test
     void commitWaitsForReplicas() {
