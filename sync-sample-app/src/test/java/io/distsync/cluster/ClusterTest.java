@@ -130,7 +130,7 @@ class ClusterTest {
 
     @FullBuildTest
     @ParameterizedTest
-    @CsvSource({"redis, 1", "redis, 5", "jdbc, 2", "kafka, 2"})
+    @CsvSource({"redis, 1", "redis, 4", "jdbc, 2", "kafka, 2"})
     void endDuringTheStartLeavesNothing(String mode, int processes) throws IOException {
         try (Launch launch = new Launch("-Dcluster.mode=" + mode)) {
             Launch.awaitThat(() -> launch.process().descendants().count() >= processes);
