@@ -226,7 +226,7 @@ public final class RedisServer implements AutoCloseable {
     private void signal(String signal) {
         Process running = running();
         try {
-            int status = new ProcessBuilder("kill", signal, Long.toString(running.pid()))
+            int status = new ProcessBuilder("sh", "-c", "kill " + signal + " " + running.pid())
                     .start()
                     .waitFor();
             if (status != 0) {
