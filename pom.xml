@@ -104,7 +104,7 @@
     <test.servers-allowed>false</test.servers-allowed>
     <test.forks>2</test.forks>
     <!-- More JVMs than processors, because tests with servers often wait. -->
-    <test.server-forks>3</test.server-forks>
+    <test.server-forks>4</test.server-forks>
     <!-- JUnit prints a thread dump and interrupts a test that has no @Timeout and runs for longer. -->
     <test.timeout>5m</test.timeout>
     <!-- The empty values keep the order of JUnit inside a class, whatever the runOrder of the classes is. -->

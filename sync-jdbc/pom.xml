@@ -13,6 +13,11 @@
   <name>sync-jdbc</name>
   <description>A backend that keeps its topics in the application's PostgreSQL database.</description>
 
+  <properties>
+    <!-- The conformance classes run for minutes. In this order, they start early. -->
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distsync</groupId>
