@@ -29,7 +29,7 @@ class ClusterTest {
     private static final String PATIENT = "--sync.timeout=20s";
 
     @Test
-    void visitorUpdatesStopsAndRestartsNodesOnRedis() throws IOException {
+    void visitorUpdatesNodesAndStopsTheLeaderOnRedis() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Launch launch = new Launch("-Dcluster.port=" + taken.getLocalPort(), ENDLESS_JOB, PATIENT)) {
             int port = launch.awaitPort();
@@ -52,11 +52,13 @@ class ClusterTest {
 
     @FullBuildTest
     @ParameterizedTest
-    @ValueSource(strings = {"kafka", "jdbc"})
-    void visitorKillsANodeAndThenTheLauncher(String mode) throws IOException {
+    @ValueSource(strings = {"redis", "kafka", "jdbc"})
+    void killedNodeReturnsAndKilledLauncherLeavesNothing(String mode) throws IOException {
         try (Browser browser = Browser.open();
                 Launch launch = new Launch("-Dcluster.mode=" + mode, ENDLESS_JOB, PATIENT)) {
-            assertUpdatesArriveAndOthersTakeOver(new Visitor(browser, launch.awaitPort(), mode), "kill", "killed");
+            Visitor visitor = new Visitor(browser, launch.awaitPort(), mode);
+            String killed = assertUpdatesArriveAndOthersTakeOver(visitor, "kill", "killed");
+            assertCatchesUp(visitor, killed);
 
             launch.process().destroyForcibly();
             launch.awaitNothingLeft();
@@ -74,7 +76,8 @@ class ClusterTest {
                         PATIENT)) {
             Visitor visitor = new Visitor(browser, launch.awaitPort(), "raft");
             assertThat(launch.output()).contains("cannot provide Redis", "use Raft mode");
-            assertUpdatesArriveAndOthersTakeOver(visitor, "power", "stopped");
+            String stopped = assertUpdatesArriveAndOthersTakeOver(visitor, "power", "stopped");
+            assertCatchesUp(visitor, stopped);
 
             visitor.clicks("a-kill");
             visitor.clicks("b-kill");
@@ -155,7 +158,8 @@ class ClusterTest {
         }
     }
 
-    private static void assertUpdatesArriveAndOthersTakeOver(Visitor visitor, String button, String ending) {
+    /** Ends the leader with the button, and returns its name. */
+    private static String assertUpdatesArriveAndOthersTakeOver(Visitor visitor, String button, String ending) {
         for (int i = 0; i < NODES.size(); i++) {
             assertUpdateArrives(visitor, NODES.get(i), NODES, i + 1);
         }
@@ -170,10 +174,13 @@ class ClusterTest {
         visitor.findsAmong(others, "job");
         assertUpdateArrives(visitor, successor, others, 4);
         visitor.takesPicture("takeover");
+        return leader;
+    }
 
-        visitor.clicks(leader + "-power");
-        visitor.sees(leader + "-calls", "4 at start.*");
-        visitor.sees(leader + "-status", "running");
+    private static void assertCatchesUp(Visitor visitor, String ended) {
+        visitor.clicks(ended + "-power");
+        visitor.sees(ended + "-calls", "4 at start.*");
+        visitor.sees(ended + "-status", "running");
         visitor.clicks("burst");
         NODES.forEach(node -> visitor.sees(node + "-calls", "304 .*\n303 .*\n302 .*"));
     }

@@ -61,7 +61,7 @@ final class Visitor {
         for (int width : new int[] {390, 320}) {
             browser.emulatePhone(width, 1_200);
             takesPicture("phone-" + width);
-            assertThat(browser.clippedTexts("html, .card, .button, td")).isEmpty();
+            assertThat(browser.clippedTexts("html, .lead, .card, .button, td")).isEmpty();
         }
     }
 
