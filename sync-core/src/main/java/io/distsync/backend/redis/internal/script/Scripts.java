@@ -100,17 +100,16 @@ public final class Scripts {
             String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
         String otherMode = broadcast ? " -- @channel" : " -- @broadcast";
         String sections = load("common.lua");
-        String prelude = withoutLines(expandIncludes(load("topic.lua"), sections), otherMode);
+        UnaryOperator<String> prepare = resource -> withoutLines(expandIncludes(load(resource), sections), otherMode)
+                .replace("@prefix@", prefix)
+                .replace("@channel@", channel)
+                .replace("@hex@", HEX)
+                .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")
+                .replace("@followed@", sharded ? "SHARDNUMSUB" : "NUMSUB");
+        String prelude = prepare.apply("topic.lua");
         for (Kind kind : Kind.values()) {
-            String body = withoutLines(expandIncludes(load(kind.resource()), sections), otherMode);
-            String text = STAND_ALONE.contains(kind) ? body : prelude + body;
-            texts.put(
-                    kind,
-                    rewriteScripts.apply(text.replace("@prefix@", prefix)
-                            .replace("@channel@", channel)
-                            .replace("@hex@", HEX)
-                            .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")
-                            .replace("@followed@", sharded ? "SHARDNUMSUB" : "NUMSUB")));
+            String body = prepare.apply(kind.resource());
+            texts.put(kind, rewriteScripts.apply(STAND_ALONE.contains(kind) ? body : prelude + body));
         }
     }
 
@@ -158,11 +157,12 @@ public final class Scripts {
         return sections.substring(start + heading.length(), sections.indexOf("\n-- @end", start));
     }
 
+    /** Removes the lines with the suffix, and empties comment lines, which each connection would hash and send. */
     private static String withoutLines(String source, String suffix) {
         StringJoiner kept = new StringJoiner("\n");
         for (String line : source.split("\n", -1)) {
             if (!line.endsWith(suffix)) {
-                kept.add(line);
+                kept.add(line.trim().startsWith("--") ? "" : line);
             }
         }
         return kept.toString();
