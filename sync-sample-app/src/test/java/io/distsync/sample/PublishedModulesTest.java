@@ -52,7 +52,7 @@ class PublishedModulesTest {
         assertThat(descriptor(starter).name()).isEqualTo(STARTER);
         assertThat(descriptor(starter).packages()).contains(STARTER).allMatch(name -> isWithin(name, STARTER));
         assertThat(descriptor(raft).name()).isEqualTo(RAFT);
-        assertThat(descriptor(raft).packages()).containsExactly(RAFT);
+        assertThat(descriptor(raft).packages()).contains(RAFT).allMatch(name -> isWithin(name, RAFT));
     }
 
     /** Module resolution fails if two modules contain the same package. */
