@@ -91,8 +91,8 @@
     <!-- Filled in by JaCoCo, which measures with -Pcoverage. -->
     <argLine/>
     <jacoco.skip>true</jacoco.skip>
-    <!-- Test JVMs live too short for the optimizing compiler and a concurrent collector to pay off. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${test.memory.args}</test.jvm.args>
+    <!-- Test JVMs live too short for early compilation, the optimizing compiler and a concurrent collector to pay off. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UseSerialGC ${test.memory.args}</test.jvm.args>
     <!-- Avoids full collections, code cache flushes and page faults while classes load. Only Linux knows the last option. -->
     <test.memory.args>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory.args>
     <!-- Options of the test JVM: by JDK (profiles below) and by module. -->
@@ -104,7 +104,7 @@
     <test.servers-allowed>false</test.servers-allowed>
     <test.forks>2</test.forks>
     <!-- More JVMs than processors, because tests with servers often wait. -->
-    <test.server-forks>4</test.server-forks>
+    <test.server-forks>3</test.server-forks>
     <!-- JUnit prints a thread dump and interrupts a test that has no @Timeout and runs for longer. -->
     <test.timeout>5m</test.timeout>
     <!-- The empty values keep the order of JUnit inside a class, whatever the runOrder of the classes is. -->

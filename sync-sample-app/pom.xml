@@ -21,6 +21,7 @@
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <!-- Loading Spring in each JVM takes longer than the few tests without servers. -->
     <test.forks>1</test.forks>
+    <test.server-forks>2</test.server-forks>
   </properties>
 
   <dependencyManagement>

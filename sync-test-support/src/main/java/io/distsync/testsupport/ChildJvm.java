@@ -15,6 +15,7 @@ public final class ChildJvm {
         return List.of(
                 "-Xmx" + heapMegabytes + "m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:CompileThresholdScaling=4",
                 "-XX:+UseSerialGC",
                 "-XX:MetaspaceSize=256m",
                 "-XX:-UsePerfData",

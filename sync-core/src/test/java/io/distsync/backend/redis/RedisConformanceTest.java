@@ -7,14 +7,16 @@ import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.WithoutSuites;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the test kit on one Redis server. The suites that restart the server start their own. */
+/** Runs the test kit on one Redis server, beside {@link RedisBackendConformanceTest} in another JVM. */
 @ServerTest
+@WithoutSuites(SyncTestKit.Backend.class)
 class RedisConformanceTest extends SyncTestKit {
 
     @RegisterExtension
@@ -23,27 +25,6 @@ class RedisConformanceTest extends SyncTestKit {
     @Override
     protected BackendFixture backendFixture() {
         return STORE.get().fixture();
-    }
-
-    @Nested
-    class Backend extends SyncTestKit.Backend {
-
-        private static RedisServer server;
-
-        @BeforeAll
-        static void start() {
-            server = RedisServer.start(Durability.ALWAYS);
-        }
-
-        @AfterAll
-        static void stop() {
-            server.close();
-        }
-
-        @Override
-        protected BackendFixture fixture() {
-            return new RedisFixture(server, STORE.get().driver());
-        }
     }
 
     @Nested
