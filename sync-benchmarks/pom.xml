@@ -36,6 +36,13 @@
       <groupId>io.distsync</groupId>
       <artifactId>sync-jdbc</artifactId>
     </dependency>
+    <!-- The compiler warns if it cannot read the annotations of the PostgreSQL driver. -->
+    <dependency>
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <version>3.55.1</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.distsync</groupId>
       <artifactId>sync-spring-boot-starter</artifactId>
