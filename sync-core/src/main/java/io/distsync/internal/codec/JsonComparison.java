@@ -2,6 +2,7 @@ package io.distsync.internal.codec;
 
 import io.distsync.internal.value.ApplicationFields;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -111,7 +112,20 @@ final class JsonComparison extends ValueComparison {
                     : areSame(before, after);
             return isStable ? null : difference;
         }
-        return difference;
+        return difference == null ? null : explainFinal(field, difference);
+    }
+
+    /** Jackson 3 does not assign a final field, and does not fill a collection through its getter. */
+    private static Difference explainFinal(Field field, Difference difference) {
+        boolean mayBeUnassigned = Modifier.isFinal(field.getModifiers())
+                && !field.getDeclaringClass().isRecord()
+                && difference.path().isEmpty();
+        return mayBeUnassigned
+                ? new Difference(
+                        "",
+                        difference.reason()
+                                + "; unless a constructor parameter supplies the field, remove its final modifier")
+                : difference;
     }
 
     private @Nullable Difference compareHiddenField(Field field, Object written, Object read) {
