@@ -75,8 +75,8 @@ public record BackendInfo(
 
     /**
      * The key of the {@linkplain #details detail} by which a backend declares that its settings let a failover lose
-     * acknowledged commits. The value names the remedy, such as "unless sync.redis.replicas is set". The health details of an
-     * application with an event store then contain a warning.
+     * acknowledged commits. The value names the loss and its remedy, such as "acknowledged commits, unless
+     * sync.redis.replicas is set". The health details of an application with an event store then contain a warning.
      *
      * @since 0.3.0
      */

@@ -328,7 +328,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         Map<String, String> details = new HashMap<>(topology.details());
         details.put(BackendInfo.EVENT_CAPACITY, Long.toString(EVENT_CAPACITY));
         if (!waitsForReplicas) {
-            details.put(BackendInfo.FAILOVER_LOSES, "unless sync.redis.replicas is set");
+            details.put(BackendInfo.FAILOVER_LOSES, "acknowledged commits, unless sync.redis.replicas is set");
         }
         Instant unreachableSince = topology.unreachableSince();
         if (unreachableSince != null && topology.mayRespond()) {

@@ -53,7 +53,7 @@ final class ProjectionsSection implements StatusSection {
         }
         failoverLoses
                 .get()
-                .ifPresent(condition -> details.put("warning", "A failover can lose acknowledged events " + condition));
+                .ifPresent(loss -> details.put("warning", "Events are at risk: a failover can lose " + loss));
         boolean healthy = nearlyFull.isEmpty()
                 && statuses.stream()
                         .allMatch(status -> status.problem() == null

@@ -64,8 +64,9 @@ public final class SyncEventAutoConfiguration {
         boolean usesRedis = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader())
                 .usedSettings()
                 .contains("redis");
-        String undeclared =
-                usesRedis && properties.redis().replicas() == 0 ? "unless sync.redis.replicas is set" : null;
+        String undeclared = usesRedis && properties.redis().replicas() == 0
+                ? "acknowledged commits, unless sync.redis.replicas is set"
+                : null;
         return new ProjectionsSection(
                 stores,
                 () -> Optional.ofNullable(active.service()

@@ -181,12 +181,13 @@ class SyncEventAutoConfigurationTest {
     void healthWarnsIfAnyBackendDeclaresLossesInAFailover() {
         runner.withBean(
                         SyncBackend.class,
-                        () -> new DeclaringBackend("other", Map.of(BackendInfo.FAILOVER_LOSES, "without a quorum")))
+                        () -> new DeclaringBackend(
+                                "other", Map.of(BackendInfo.FAILOVER_LOSES, "commits without a quorum")))
                 .run(context -> assertThat(context.getBean(ProjectionsSection.class)
                                 .health()
                                 .details()
                                 .get("warning"))
-                        .isEqualTo("A failover can lose acknowledged events without a quorum"));
+                        .isEqualTo("Events are at risk: a failover can lose commits without a quorum"));
     }
 
     @Test

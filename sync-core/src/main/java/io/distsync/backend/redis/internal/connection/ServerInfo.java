@@ -160,7 +160,7 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
         return hasAppendOnlyFile()
                 ? "append-only file, appendfsync "
                         + fields.getOrDefault(APPEND_FSYNC, "unknown: this user may not read the configuration")
-                : "snapshots at most: what was written since the last one is lost when the server is";
+                : "snapshots at most: a crash of the server loses what was written since the last one";
     }
 
     /** Returns the settings that matter to operators. The result has no secrets. */
