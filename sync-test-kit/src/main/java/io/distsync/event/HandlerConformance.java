@@ -6,6 +6,7 @@ import static io.distsync.event.EventHandlerOptions.fromNow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
@@ -344,6 +345,7 @@ abstract class HandlerConformance extends ProjectionTestBase {
     @DisplayName("V10: a renamed handler that skips events is reported")
     void renamed() {
         Node old = new Node();
+        assumeTrue(old.service().backend().admin().isPresent(), "the backend does not implement StoreAdmin");
         try (EventHandler former = start(old, fromNow())) {
             amountsAt(former, old.book("a", 1));
         }
