@@ -95,6 +95,8 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.value.ApplicationFields java.lang.reflect.Field.get",
                         "io.distsync.internal.value.ApplicationFields java.lang.reflect.Field.getAnnotations",
                         "io.distsync.internal.value.ApplicationFields java.lang.reflect.Field.getModifiers",
+                        "io.distsync.internal.codec.JsonComparison java.lang.reflect.Field.getDeclaringClass",
+                        "io.distsync.internal.codec.JsonComparison java.lang.reflect.Field.getModifiers",
                         "io.distsync.internal.codec.JsonComparison java.lang.reflect.Field.getType",
                         "io.distsync.internal.codec.PropertyPaths java.lang.reflect.Field.getName",
                         "io.distsync.internal.codec.TypeInspection java.lang.Class.getEnumConstants",
