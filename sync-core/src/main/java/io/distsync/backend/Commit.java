@@ -2,8 +2,10 @@ package io.distsync.backend;
 
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks and mutations that a store applies atomically, together with their broadcast.
@@ -80,6 +82,32 @@ public record Commit(
     /** Returns the headers of the mutation at the given index. */
     public Map<String, String> headers(int mutation) {
         return headers.isEmpty() ? Map.of() : headers.get(mutation);
+    }
+
+    /**
+     * Returns the keys that the commit checks or writes. The key of a sequential put is not known in advance, and is left out.
+     *
+     * @since 0.3.0
+     */
+    public Set<String> keys() {
+        Set<String> keys = new LinkedHashSet<>();
+        for (Check check : checks) {
+            if (check instanceof Check.VersionIs versionIs) {
+                keys.add(versionIs.key());
+            } else if (check instanceof Check.Exists exists) {
+                keys.add(exists.key());
+            }
+        }
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Put put) {
+                keys.add(put.key());
+            } else if (mutation instanceof Mutation.Add add) {
+                keys.add(add.key());
+            } else if (mutation instanceof Mutation.Delete delete) {
+                keys.add(delete.key());
+            }
+        }
+        return keys;
     }
 
     /** Returns the total size of all payloads in bytes. Encodes every payload that is not encoded yet. */

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * methods and {@link #close}. A subclass overrides the methods that it intercepts, and calls {@code super} to reach the wrapped
  * backend.
  *
- * <p>The results of {@link #admin}, {@link #openCacheStore} and {@link #unwrap} access the store directly, and bypass the
- * subclass. A wrapper that changes the names of topics or the payloads must therefore override these methods too.
+ * <p>The results of {@link #admin}, {@link #openCacheStore}, {@link #turns} and {@link #unwrap} access the store directly, and
+ * bypass the subclass. A wrapper that changes the names of topics or the payloads must therefore override these methods too.
  *
  * @since 0.3.0
  */
@@ -72,6 +72,11 @@ public abstract class ForwardingSyncBackend implements SyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return backend.admin();
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return backend.turns();
     }
 
     @Override

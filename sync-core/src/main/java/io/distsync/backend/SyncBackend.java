@@ -86,6 +86,17 @@ public interface SyncBackend extends AutoCloseable {
     }
 
     /**
+     * Returns the queues in which contending nodes take turns, if the store has them at present. Without them, a node retries a
+     * conflict after a random delay, and a busy node can starve the others. The service calls this method for each commit, so it
+     * must be cheap. A backend that wraps another one should forward it, unless it changes topics, keys or payloads.
+     *
+     * @since 0.3.0
+     */
+    default Optional<Turns> turns() {
+        return Optional.empty();
+    }
+
+    /**
      * Reads the wall clock of the store. Jobs compare the clock of their node with it. The reading is taken between this
      * call and the completion of the stage. The result is empty if the store has no clock apart from that of this process,
      * or does not report it. If the store is unreachable, the stage fails as not applied within a bounded time.

@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.internal.deployment.Disagreements;
@@ -190,6 +191,11 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return store.admin();
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return store.turns();
     }
 
     /** Reads the clock of the Redis of this backend. */

@@ -14,6 +14,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.Turns;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.Follower;
@@ -62,6 +63,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     private final TopicStores topics = new TopicStores(Epochs.NONE, this::deliver);
     private final TransactionLocks locks = new TransactionLocks();
     private final AtomicBoolean sweeping = new AtomicBoolean();
+    private final LocalTurns turns;
 
     private LocalSyncBackend(Builder builder, Scheduler scheduler) {
         super(
@@ -81,6 +83,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         this.time = builder.time;
         this.scheduler = scheduler;
         this.sweepInterval = builder.sweepInterval;
+        this.turns = new LocalTurns(this, time, scheduler);
     }
 
     /** Creates a backend with the default settings. */
@@ -116,6 +119,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
             if (startsSweeps) {
                 scheduleSweep();
             }
+            turns.onReply(commit, result);
             return completedFuture(result);
         }
     }
@@ -156,6 +160,11 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return checked(new LocalAdmin(this, topics));
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return Optional.of(turns);
     }
 
     /** Starts a transaction, so that a test can run joined commits without a database. The caller closes it. */

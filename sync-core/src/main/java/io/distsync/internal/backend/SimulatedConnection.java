@@ -15,6 +15,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -113,6 +114,11 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
     }
 
     @Override
+    public Optional<Turns> turns() {
+        return super.turns().map(DelayedTurns::new);
+    }
+
+    @Override
     public BackendInfo info() {
         BackendInfo info = super.info();
         return new BackendInfo(info.name(), true, info.maxPayloadBytes(), info.unreachableSince(), info.details());
@@ -149,6 +155,31 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
     private void arrive(CompletableFuture<Void> arrival) {
         inTransit.remove(arrival);
         arrival.complete(null);
+    }
+
+    private final class DelayedTurns implements Turns {
+
+        private final Turns store;
+
+        DelayedTurns(Turns store) {
+            this.store = store;
+        }
+
+        @Override
+        public boolean isContended(String topic, String key) {
+            return store.isContended(topic, key);
+        }
+
+        @Override
+        public CompletionStage<Optional<Page>> request(Place place) {
+            return SimulatedConnection.this.request(
+                    () -> store.request(place).thenApply(page -> page.map(Transfers::page)));
+        }
+
+        @Override
+        public void leave(Place place) {
+            store.leave(place);
+        }
     }
 
     private final class DelayedListener implements ChangeListener {
