@@ -31,6 +31,7 @@ class RaftArchitectureTest {
                     RAFT + "..",
                     "io.distsync.backend.support",
                     "io.distsync.backup",
+                    "io.distsync.internal.backend",
                     "io.distsync.internal.concurrent",
                     "io.distsync.error",
                     "io.distsync.internal.log",

@@ -22,7 +22,7 @@ final class LocalTurns extends AbstractTurns {
     LocalTurns(SyncBackend store, TimeSource time, Scheduler scheduler) {
         super(scheduler);
         this.store = store;
-        this.queues = new TurnQueues(time, place -> wake(place.id(), null));
+        this.queues = new TurnQueues(time::nanos, place -> wake(place.id(), null));
     }
 
     @Override

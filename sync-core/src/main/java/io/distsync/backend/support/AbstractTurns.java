@@ -66,6 +66,11 @@ public abstract class AbstractTurns implements Turns {
         }
     }
 
+    /** Has all waiting requests repeated. A backend calls it when it closes, because a closed scheduler ends no wait. */
+    protected final void wakeAll() {
+        waiting.keySet().forEach(place -> wake(place, null));
+    }
+
     @Override
     public boolean isContended(String topic, String key) {
         return !contended.isEmpty() && contended.contains(new TopicKey(topic, key));

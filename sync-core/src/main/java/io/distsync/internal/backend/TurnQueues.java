@@ -3,7 +3,6 @@ package io.distsync.internal.backend;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.Place;
-import io.distsync.time.TimeSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** The queues of {@link Turns} for a store in memory. Thread-safe. */
 public final class TurnQueues {
@@ -20,13 +20,13 @@ public final class TurnQueues {
 
     private record Kept(Place place, long deadlineNanos) {}
 
-    private final TimeSource time;
+    private final LongSupplier nanos;
     private final Consumer<Place> onTurn;
     private final Map<String, List<Kept>> queues = new ConcurrentHashMap<>();
 
     /** Creates empty queues. The callback receives each place that gets the turn because another place has ended. */
-    public TurnQueues(TimeSource time, Consumer<Place> onTurn) {
-        this.time = time;
+    public TurnQueues(LongSupplier nanos, Consumer<Place> onTurn) {
+        this.nanos = nanos;
         this.onTurn = onTurn;
     }
 
@@ -38,13 +38,22 @@ public final class TurnQueues {
 
     /** Appends or renews the place, and returns whether it has the turn. */
     public boolean request(Place place) {
-        Kept renewed = new Kept(place, time.nanos() + Turns.PLACE_LIFETIME.toNanos());
+        Kept renewed = new Kept(place, nanos.getAsLong() + Turns.PLACE_LIFETIME.toNanos());
         change(place.topic(), queue -> {
             queue.replaceAll(kept -> kept.place().id().equals(place.id()) ? renewed : kept);
             if (!queue.contains(renewed)) {
                 queue.add(renewed);
             }
         });
+        return hasTurn(place);
+    }
+
+    public boolean contains(Place place) {
+        return queues.getOrDefault(place.topic(), List.of()).stream()
+                .anyMatch(kept -> kept.place().id().equals(place.id()) && !isExpired(kept));
+    }
+
+    public boolean hasTurn(Place place) {
         return holders(queues.getOrDefault(place.topic(), List.of())).contains(place);
     }
 
@@ -65,6 +74,15 @@ public final class TurnQueues {
         }
     }
 
+    /** Ends the expired places of all topics. */
+    public void sweep() {
+        queues.keySet().forEach(topic -> change(topic, queue -> {}));
+    }
+
+    public void clear() {
+        queues.clear();
+    }
+
     private void change(String topic, Consumer<List<Kept>> edit) {
         List<Place> granted = new ArrayList<>();
         queues.compute(topic, (name, stored) -> {
@@ -81,7 +99,7 @@ public final class TurnQueues {
     }
 
     private boolean isExpired(Kept kept) {
-        return time.nanos() - kept.deadlineNanos() >= 0;
+        return nanos.getAsLong() - kept.deadlineNanos() >= 0;
     }
 
     /** Returns the places that share no key with an earlier place. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.RaftLogEvent;
 import io.distsync.backend.raft.internal.disk.DamageException;
 import io.distsync.backend.raft.internal.disk.FormedCluster;
@@ -138,6 +139,11 @@ final class OfflineExport {
 
         @Override
         public void detach(Feed feed) {}
+
+        @Override
+        public Optional<Turns> turns() {
+            return Optional.empty();
+        }
 
         @Override
         public BackendInfo info() {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
+import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.CommandCodec;
@@ -44,6 +45,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     private final Proposer proposer;
     private final ReadBarrier barrier;
     private final Liveness liveness;
+    private final RaftTurns turns;
     private final List<Feed> feeds = new ArrayList<>();
     private final Semaphore freeCalls;
     private final Semaphore freeBytes = new Semaphore(Settings.MAX_PENDING_BYTES);
@@ -59,6 +61,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         barrier = new ReadBarrier(router, () -> router.group().map(RunningGroup::local), loop);
         liveness = new Liveness(settings, barrier, clock, () -> feeds.forEach(this::reportConnection));
         freeCalls = new Semaphore(settings.maxPending());
+        turns = new RaftTurns(this::write, () -> router.group().map(RunningGroup::topics), loop.scheduler());
     }
 
     void start() {
@@ -69,6 +72,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
             }
         });
         loop.repeat(Duration.ofSeconds(1), this::retainFollowedTopics);
+        loop.repeat(Duration.ofSeconds(1), turns::sweep);
     }
 
     @Override
@@ -168,6 +172,11 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     }
 
     @Override
+    public Optional<Turns> turns() {
+        return Optional.of(turns);
+    }
+
+    @Override
     public EventLoop loop() {
         return loop;
     }
@@ -202,6 +211,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     public void onRestored() {
         loop.execute(() -> {
             proposer.onRestored();
+            turns.onRestored();
             liveness.disconnect();
         });
     }
@@ -210,6 +220,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     public void onApplied(long term, Topics.Effects effects) {
         router.onApplied();
         loop.execute(() -> {
+            turns.onApplied(term, effects);
             proposer.onApplied(term, effects);
             if (liveness.isConnected()) {
                 for (Feed feed : feeds) {
@@ -253,6 +264,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     public void close() {
         reads.close();
         writes.close();
+        turns.close();
         scanner.close();
         loop.close();
     }

@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
+import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.state.Command;
 import java.time.Instant;
 import java.util.List;
@@ -45,6 +46,8 @@ interface Store {
     void attach(Feed feed);
 
     void detach(Feed feed);
+
+    Optional<Turns> turns();
 
     EventLoop loop();
 

@@ -12,6 +12,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
@@ -97,6 +98,11 @@ final class StoreClient extends AbstractSyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return checked(admin);
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return store.turns();
     }
 
     @Override

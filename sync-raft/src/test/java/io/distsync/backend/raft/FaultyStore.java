@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
+import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
@@ -110,6 +111,11 @@ final class FaultyStore implements Store, Store.Feed {
     @Override
     public void detach(Feed feed) {
         member.detach(this);
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return cutSince == null ? member.turns() : Optional.empty();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.Turns;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.util.List;
@@ -48,6 +49,25 @@ public sealed interface Command<R> {
         @Override
         public Boolean applyTo(Topics topics) {
             return topics.sweep(names);
+        }
+    }
+
+    /**
+     * Tells all members about a place in a queue for turns. It leaves the state unchanged, like the {@link Sweep} without topics
+     * that earlier releases read in its place.
+     */
+    record Queue(Step step, Turns.Place place) implements Command<Boolean> {
+
+        /** The names are part of the log format. */
+        public enum Step {
+            APPEND,
+            RENEW,
+            LEAVE
+        }
+
+        @Override
+        public Boolean applyTo(Topics topics) {
+            return false;
         }
     }
 

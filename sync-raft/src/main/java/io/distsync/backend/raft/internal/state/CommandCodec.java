@@ -11,6 +11,8 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.Turns;
+import java.util.List;
 
 /** The stored form of commands. The tags are part of the log format and must keep their meaning. */
 public final class CommandCodec {
@@ -44,6 +46,8 @@ public final class CommandCodec {
                 out.number('M').number(raise.minimum());
             } else if (command instanceof Command.Purge purge) {
                 out.number('U').text(purge.topic()).version(purge.head()).number(purge.idleMillis());
+            } else if (command instanceof Command.Queue queue) {
+                writeQueue(out.number('S').list(List.<String>of(), out::text), queue);
             } else {
                 out.number('S').list(((Command.Sweep) command).names(), out::text);
             }
@@ -57,7 +61,7 @@ public final class CommandCodec {
             case 'W' -> new Command.Write(readCommit(in));
             case 'R' -> new Command.Read(in.text(), readSelection(in));
             case 'L' -> new Command.Renew(in.list(() -> new Lease(in.text(), in.text(), in.text())));
-            case 'S' -> new Command.Sweep(in.list(in::text));
+            case 'S' -> readSweepOrQueue(in);
             case 'E' -> new Command.OpenEpoch();
             case 'X' -> new Command.Reject(in.text());
             case 'T' -> new Command.Trim(in.list(in::text));
@@ -67,6 +71,23 @@ public final class CommandCodec {
             case 'U' -> new Command.Purge(in.text(), in.version(), in.number());
             default -> throw Decoder.unknown("command", tag);
         };
+    }
+
+    private static void writeQueue(Encoder out, Command.Queue queue) {
+        Turns.Place place = queue.place();
+        out.text(queue.step().name()).text(place.topic());
+        out.number(place.id().sender()).number(place.id().sequence()).list(place.keys(), out::text);
+    }
+
+    /** Earlier releases ignore the bytes after the names. */
+    private static Command<?> readSweepOrQueue(Decoder in) {
+        List<String> names = in.list(in::text);
+        if (!in.hasMore()) {
+            return new Command.Sweep(names);
+        }
+        return new Command.Queue(
+                Command.Queue.Step.valueOf(in.text()),
+                new Turns.Place(in.text(), new RequestId(in.number(), in.number()), in.list(in::text)));
     }
 
     private static void writeCommit(Encoder out, Commit commit) {

@@ -73,12 +73,26 @@ public final class Topics {
     /**
      * The effects of one log entry.
      *
+     * @param index the index of the entry, or 0 if it has no commands
+     * @param logMillis the log time after the entry, or 0 if it has no commands
      * @param results the result or the exception of each command
      */
-    public record Effects(RequestId proposal, List<Object> results, List<Published> published, List<String> dropped) {
+    public record Effects(
+            RequestId proposal,
+            long index,
+            long logMillis,
+            List<Command<?>> commands,
+            List<Object> results,
+            List<Published> published,
+            List<String> dropped) {
 
         public static Effects empty(RequestId proposal) {
-            return new Effects(proposal, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            return of(proposal, 0, 0, List.of());
+        }
+
+        private static Effects of(RequestId proposal, long index, long logMillis, List<Command<?>> commands) {
+            return new Effects(
+                    proposal, index, logMillis, commands, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         }
     }
 
@@ -97,7 +111,7 @@ public final class Topics {
     private long bytes;
 
     // These fields belong to the entry that is being applied.
-    private long applyingIndex;
+
     private long wallMillis;
     private Effects effects = Effects.empty(RequestId.NONE);
 
@@ -128,9 +142,8 @@ public final class Topics {
                 .<Command<?>>map(CommandCodec::decode)
                 .toList();
         logMillis = Math.max(logMillis, entry.logMillis());
-        applyingIndex = entryIndex;
         wallMillis = entry.wallMillis();
-        effects = Effects.empty(proposal.id());
+        effects = Effects.of(proposal.id(), entryIndex, logMillis, commands);
         commands.forEach(command -> effects.results().add(resultOf(command)));
         index = entryIndex;
         return effects;
@@ -206,7 +219,7 @@ public final class Topics {
 
     private long recordEpoch(long epoch) {
         List<Lineage> earlier = epochs;
-        epochs = Stream.concat(earlier.stream(), Stream.of(new Lineage(applyingIndex, epoch)))
+        epochs = Stream.concat(earlier.stream(), Stream.of(new Lineage(effects.index(), epoch)))
                 .toList();
         return epoch;
     }
