@@ -129,7 +129,7 @@ public final class SyncService implements AutoCloseable {
     /**
      * Performs an {@link #optimisticUpdate} with the fencing token of a lock holder or a leader. The store rejects the
      * update if the topic's fence has seen a newer token. Otherwise it raises the fence, even if the state stays equal.
-     * A fenced update is never batched and takes two round trips.
+     * A fenced update never shares its commit with other writes.
      *
      * @param fence the name of the token's source, such as a lock. The store keeps the newest token for each name
      * @param token the fencing token, for example {@code grant.token().version()}

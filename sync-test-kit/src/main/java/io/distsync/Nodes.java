@@ -18,6 +18,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.codec.Codec;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -81,6 +82,13 @@ public final class Nodes implements AutoCloseable {
             String reason = fixture.missing().get(capability);
             assumeTrue(reason == null, () -> "unsupported capability " + capability + ": " + reason);
         }
+    }
+
+    /** Returns the turns of the store, or skips the test if it has none. */
+    Turns turns() {
+        head(counters()); // A backend may have to connect first.
+        assumeTrue(store.turns().isPresent(), "the backend has no turns");
+        return store.turns().orElseThrow();
     }
 
     /** Starts a node. */

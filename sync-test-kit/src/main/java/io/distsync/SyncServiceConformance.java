@@ -93,6 +93,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Contending nodes")
+    class Fairness extends FairnessConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Change feed")
     class Feed extends FeedConformance {
         @Override

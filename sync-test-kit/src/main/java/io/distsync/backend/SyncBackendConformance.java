@@ -50,6 +50,10 @@ public abstract class SyncBackendConformance {
     class Fences extends FenceCases {}
 
     @Nested
+    @DisplayName("Turns")
+    class TakingTurns extends TurnCases {}
+
+    @Nested
     @DisplayName("Request memory")
     class RequestMemory extends RequestMemoryCases {}
 

@@ -6,10 +6,12 @@ import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.Payload;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.version.Version;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A write to one key that can share a commit with other writes. {@link Operations} holds the implementations. */
+/** A write to one key that is planned in a {@link Draft}, and planned again after a conflict. See {@link Operations}. */
 abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
 
     /*
@@ -40,6 +42,16 @@ abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
 
     final String key() {
         return key;
+    }
+
+    @Override
+    final Collection<String> keys() {
+        return List.of(key);
+    }
+
+    @Override
+    boolean sharesCommit() {
+        return true;
     }
 
     /** Applies the operation and records the effect, before later operations change the entry. */

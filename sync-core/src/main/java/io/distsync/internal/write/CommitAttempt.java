@@ -8,6 +8,7 @@ import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.StaleTokenException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.ServiceContext;
@@ -16,6 +17,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,8 @@ final class CommitAttempt<T> {
 
     /*
      * Threads. The combiner owns all fields. Other threads may call size() and abort() once the pipeline has published the
-     * attempt. They may see an older batch, which is harmless because a batch only shrinks and its list is never modified.
+     * attempt. They may see an older batch, which is harmless because its list is never modified, and the combiner
+     * checks for an abort before each step.
      *
      * Loops on the path of a successful commit use an index, to avoid allocating an iterator.
      */
@@ -46,8 +49,12 @@ final class CommitAttempt<T> {
 
     private static final int IMMEDIATE_CONFLICT_RETRIES = 3;
 
+    /** A node with the turn keeps others waiting, so it delays its retries only if the turn does not help. */
+    private static final int EXTRA_RETRIES_WITH_TURNS = 8;
+
     private final TopicClient<T> client;
     private final CommitPlanner<T> planner;
+    private final TurnKeeper<T> turns;
     private final CombiningLock<WriteOperation<T, ?>> lock;
 
     /** The start time for the metrics, or 0 if they are disabled. */
@@ -63,7 +70,7 @@ final class CommitAttempt<T> {
     /** The source of the commit, or {@code null} for a {@link CommitOperation}. */
     private @Nullable Draft<T> draft;
 
-    /** The read, commit or back-off delay that the attempt waits for. */
+    /** The turn, read, commit or back-off delay that the attempt waits for. */
     private @Nullable CompletableFuture<?> step;
 
     private record ReadReply(Set<String> keys, Page page) {}
@@ -72,15 +79,17 @@ final class CommitAttempt<T> {
      * Creates an attempt that has sent nothing yet.
      *
      * @param lock the lock that the combiner holds, whose queue takes back the operations that do not fit into the commit
-     * @param batch either one {@link CommitOperation} or any number of {@link BatchableOperation}s
+     * @param batch one operation, or several that can share a commit
      */
     CommitAttempt(
             TopicClient<T> client,
             CommitPlanner<T> planner,
+            TurnKeeper<T> turns,
             CombiningLock<WriteOperation<T, ?>> lock,
             List<WriteOperation<T, ?>> batch) {
         this.client = client;
         this.planner = planner;
+        this.turns = turns;
         this.lock = lock;
         this.batch = batch;
         ServiceContext context = client.context();
@@ -105,6 +114,7 @@ final class CommitAttempt<T> {
         } catch (Throwable e) {
             onInternalError(e);
         }
+        turns.release();
         return null;
     }
 
@@ -114,12 +124,13 @@ final class CommitAttempt<T> {
         if (client.isAborted()) {
             abort();
             state = CommitState.ABANDONED;
+
         } else if (retries > 0 && allDone()) {
             planner.cache().invalidateAll();
             state = CommitState.ABANDONED;
         } else if (commit != null) {
             step = send(commit);
-        } else {
+        } else if (admit()) {
             Set<String> missing = planner.missingKeys(batch);
             if (missing.isEmpty()) {
                 planAndSend();
@@ -127,6 +138,20 @@ final class CommitAttempt<T> {
                 step = read(missing);
             }
         }
+    }
+
+    /** Returns {@code false} if the whole batch waits for a turn. */
+    private boolean admit() {
+        TurnKeeper.Admission<T> admission = turns.admit(batch);
+        if (admission == null) {
+            return true;
+        }
+        batch = admission.batch();
+        step = admission.turn();
+        if (batch.isEmpty()) {
+            state = CommitState.ABANDONED;
+        }
+        return step == null && !batch.isEmpty();
     }
 
     private CompletableFuture<ReadReply> read(Set<String> keys) {
@@ -159,7 +184,7 @@ final class CommitAttempt<T> {
         if (explicit != null) {
             return planner.commitOf(explicit);
         }
-        Draft<T> planned = planner.draft(batch);
+        Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
             lock.requeue(batch.subList(fitting, batch.size()));
@@ -197,6 +222,8 @@ final class CommitAttempt<T> {
             onReply(reply);
         } else if (result instanceof ReadReply read) {
             planner.cache().recordRead(read.keys(), read.page());
+        } else if (result instanceof Turn) {
+            batch = turns.afterWait(batch);
         }
     }
 
@@ -219,6 +246,7 @@ final class CommitAttempt<T> {
             draft.updateCache(committed);
         }
         planner.acknowledge(committed);
+        turns.onCommitted(Objects.requireNonNull(commit), committed);
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).complete(committed);
         }
@@ -235,18 +263,23 @@ final class CommitAttempt<T> {
     private void onConflict(Conflict conflict) {
         planner.cache().recordHead(conflict.head());
         CommitOperation<T> explicit = explicitCommit();
+        StaleTokenException stale = explicit == null ? FencedUpdate.staleToken(client.givenName(), conflict) : null;
         if (state == CommitState.ABANDONED) {
             failAll(new OutcomeUnknownException("an earlier attempt to commit to topic '" + client.givenName()
                     + "' got no reply; it may still arrive and pass its checks"));
         } else if (explicit != null) {
             state = CommitState.REJECTED;
             explicit.complete(conflict);
+        } else if (stale != null) {
+            state = CommitState.REJECTED;
+            failAll(stale);
         } else {
             planner.cache().recordConflict(conflict);
             client.context().metrics().conflict(client.givenName());
             prepareRetry();
             batch.forEach(operation -> operation.countConflict(conflict.head()));
-            backOff(conflictDelay(retries));
+            turns.onConflict(batch, conflict);
+            backOff(conflictDelay(client.turns() == null ? retries : retries - EXTRA_RETRIES_WITH_TURNS));
         }
     }
 
@@ -335,13 +368,7 @@ final class CommitAttempt<T> {
 
     /** Runs the continuation on a waiting caller of the batch, or on the dispatcher if no caller waits. */
     void handOff(Runnable continuation) {
-        List<WriteOperation<T, ?>> operations = batch;
-        for (int i = 0; i < operations.size(); i++) {
-            if (operations.get(i).tryRunOnCaller(continuation)) {
-                return;
-            }
-        }
-        client.context().dispatcher().execute(continuation);
+        Batches.handOff(batch, client.context().dispatcher(), continuation);
     }
 
     @SuppressWarnings("unchecked") // all operations of a pipeline have the value type of its topic

@@ -17,10 +17,10 @@ import io.distsync.backend.Selection;
 import io.distsync.error.SyncException;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,6 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     private final List<Check> checks;
     private final List<Mutation> mutations;
     private final Selection selection;
-    private @Nullable Page selected; // published with the outcome
 
     CommitOperation(TopicClient<V> client, List<Check> checks, List<Mutation> mutations, Selection selection) {
         super(client);
@@ -55,13 +54,23 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     }
 
     @Override
+    Collection<String> keys() {
+        return toCommit(new RequestId(0, 0), Version.ABSENT).keys();
+    }
+
+    @Override
+    boolean isConditional() {
+        return true;
+    }
+
+    @Override
     String spanName() {
         return "commit";
     }
 
     @Override
     void complete(Committed committed) {
-        selected = committed.selected();
+
         try {
             List<CommitOutcome.Written<V>> written = new ArrayList<>(mutations.size());
             for (int i = 0; i < mutations.size(); i++) {
@@ -74,7 +83,7 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     }
 
     void complete(Conflict conflict) {
-        selected = conflict.selected();
+
         try {
             List<CommitOutcome.Failed<V>> failed =
                     conflict.failed().stream().map(this::failed).toList();
@@ -82,11 +91,6 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
         } catch (SyncException e) {
             fail(e);
         }
-    }
-
-    /** Returns the selected entries without decoding them. The operation must have an outcome. */
-    Page selected() {
-        return Objects.requireNonNull(selected, "the commit has no outcome yet");
     }
 
     private CommitOutcome.Written<V> written(Mutation mutation, @Nullable Change change) {

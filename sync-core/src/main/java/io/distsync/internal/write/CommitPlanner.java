@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,13 +114,13 @@ final class CommitPlanner<T> {
         return missing;
     }
 
-    /** Applies as many {@link BatchableOperation}s as fit into one commit, in order, and always the first. */
-    Draft<T> draft(List<WriteOperation<T, ?>> batch) {
+    /** Applies as many {@link BatchableOperation}s as fit into one commit and into the time, in order, and always the first. */
+    Draft<T> draft(List<WriteOperation<T, ?>> batch, BooleanSupplier hasTime) {
         Draft<T> draft = new Draft<>(format, cache, batch.size());
-        for (int i = 0; i < batch.size() && (i == 0 || !draft.isFull()); i++) {
+        for (int i = 0; i < batch.size() && (i == 0 || (!draft.isFull() && hasTime.getAsBoolean())); i++) {
             ((BatchableOperation<T, ?>) batch.get(i)).addTo(draft);
             if (i > 0 && draft.isTooLarge()) {
-                return draft(batch.subList(0, i)); // a draft cannot undo an operation
+                return draft(batch.subList(0, i), hasTime); // a draft cannot undo an operation
             }
         }
         return draft;
@@ -142,7 +143,7 @@ final class CommitPlanner<T> {
                 draft.headers());
     }
 
-    private RequestId nextRequestId() {
+    RequestId nextRequestId() {
         return new RequestId(senderId, ++sequence);
     }
 }

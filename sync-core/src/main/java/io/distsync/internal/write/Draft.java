@@ -141,7 +141,11 @@ final class Draft<T> {
 
     private void assume(DraftEntry entry, CachedEntry stored) {
         entry.assumed = stored;
-        checks = append(checks, Check.versionIs(entry.key, stored.version()));
+        require(Check.versionIs(entry.key, stored.version()));
+    }
+
+    void require(Check check) {
+        checks = append(checks, check);
     }
 
     /** Adds a put. In a conflated topic, the put replaces the entry's latest mutation if that is also a put. */

@@ -5,6 +5,7 @@ import io.distsync.backend.Check;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.version.Version;
@@ -89,6 +90,20 @@ final class EntryCache {
         keys.forEach(key -> put(key, CachedEntry.ABSENT));
         page.entries().forEach(entry -> put(entry.key(), CachedEntry.of(entry)));
         recordHead(page.head());
+    }
+
+    /** Caches the result of a read that a commit of this node may have followed. No entry returns to an older version. */
+    void recordEarlierRead(Set<String> keys, Page page) {
+        if (!head().isNewerThan(page.head())) {
+            recordRead(keys, page);
+            return;
+        }
+        for (Entry entry : page.entries()) {
+            CachedEntry cached = get(entry.key());
+            if (cached != null && cached.payload() != null && entry.version().isNewerThan(cached.version())) {
+                put(entry.key(), CachedEntry.of(entry));
+            }
+        }
     }
 
     /** Caches the entries that failed a draft's version checks, so the retry needs no read. */

@@ -89,6 +89,10 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         }
     }
 
+    boolean isDelayedByContention() {
+        return false;
+    }
+
     final TopicClient<T> client() {
         return client;
     }
@@ -277,7 +281,7 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     /** Cancels the operation because its deadline has passed. */
     private void expire() {
         if (!isDone()) {
-            String timeout = client.describeTimeout();
+            String timeout = client.describeTimeout(isDelayedByContention());
             String unsent = timeout + "; it was not sent";
             Throwable cause = client.lastFailure();
             cancel(

@@ -181,6 +181,11 @@ final class Operations {
             return "compare_and_set";
         }
 
+        @Override
+        boolean isConditional() {
+            return true;
+        }
+
         /** The stored value may have unknown properties, even if this node has not read one yet. */
         @Override
         @Nullable

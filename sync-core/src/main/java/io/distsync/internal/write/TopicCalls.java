@@ -4,7 +4,6 @@ import io.distsync.CasResult;
 import io.distsync.CommitOutcome;
 import io.distsync.MapPage;
 import io.distsync.SyncService;
-import io.distsync.SyncTracing;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
@@ -116,18 +115,18 @@ public final class TopicCalls<T> {
     /** Performs a {@link #commit} without starting the span of a call. */
     public CommitOutcome<T> commitUntraced(List<Check> checks, List<Mutation> mutations, Selection selection) {
         CommitOperation<T> operation = new CommitOperation<>(client, checks, mutations, selection);
-        operation.nestIn(client.context().deadlineNanos(), SyncTracing.Span.NONE);
+        operation.markUntraced();
         return pipeline.run(operation);
     }
 
     /** Updates the single state, unless the fence has seen a newer token. */
     public Versioned<T> fencedUpdate(Map<String, Version> tokens, UnaryOperator<T> function) {
-        return new FencedUpdate<>(client, pipeline, tokens, function).run();
+        return pipeline.run(new FencedUpdate<>(client, functions, tokens, function));
     }
 
     /** Starts a {@link #fencedUpdate}. */
     public CompletableFuture<Versioned<T>> fencedUpdateAsync(Map<String, Version> tokens, UnaryOperator<T> function) {
-        return new FencedUpdate<>(client, pipeline, tokens, function).start();
+        return pipeline.start(new FencedUpdate<>(client, functions, tokens, function), null);
     }
 
     /** Deletes all entries and the log, and returns whether an entry existed. */

@@ -9,6 +9,7 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -42,6 +43,7 @@ final class TopicClient<T> {
 
     private volatile boolean closing;
     private volatile boolean aborted;
+    private volatile boolean contended;
     private volatile @Nullable Throwable lastFailure;
 
     /** @param keptReachable an object that must stay reachable while an operation is pending */
@@ -89,6 +91,11 @@ final class TopicClient<T> {
         }
     }
 
+    @Nullable
+    Turns turns() {
+        return context.backend().turns().orElse(null);
+    }
+
     /** Rejects a write that would wait for a transaction of the calling thread. */
     void requireNotHeld(List<Check> checks) {
         HeldTopics held = context.heldTopics();
@@ -117,7 +124,7 @@ final class TopicClient<T> {
         }
     }
 
-    // --- outages ----------------------------------------------------------------------------------------------------
+    // --- outages and contention -------------------------------------------------------------------------------------
 
     /** Records that the store has replied. */
     void recordReply() {
@@ -137,8 +144,24 @@ final class TopicClient<T> {
         return lastFailure;
     }
 
-    /** Returns a timeout message that names the topic, the store, the start of the outage and its cause. */
-    String describeTimeout() {
+    /** Records that contention delays the current batch, and therefore the writes behind it. */
+    void recordContention() {
+        contended = true;
+    }
+
+    /** Records that a batch has been committed without contention. */
+    void recordNoContention() {
+        if (contended) {
+            contended = false;
+        }
+    }
+
+    boolean isContended() {
+        return contended;
+    }
+
+    /** Returns a timeout message that names the topic, the store and the cause: an outage with its start, or contention. */
+    String describeTimeout(boolean delayedByContention) {
         BackendInfo store = context.backend().info();
         StringBuilder text = new StringBuilder("topic '" + givenName() + "' in " + store.name() + ": no outcome within "
                 + Text.of(context.settings().timeout()));
@@ -153,6 +176,9 @@ final class TopicClient<T> {
         Throwable failure = lastFailure;
         if (failure != null) {
             text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
+        } else if (since == null && delayedByContention) {
+            text.append(" because of contention: other nodes write the same entry. Shorten the update functions,")
+                    .append(" or spread the state over more keys");
         }
         return text.toString();
     }

@@ -1,9 +1,7 @@
 package io.distsync.internal.write;
 
 import io.distsync.internal.concurrent.CombiningLock;
-import io.distsync.version.Limits;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,6 +18,7 @@ final class UpdatePipeline<T> {
     /*
      * Combining. The thread that holds the CombiningLock is the combiner. It commits its own operation and then the queued
      * operations, with one CommitAttempt per batch. Threads of one node therefore never conflict with each other (ADR 0006).
+     * Nodes that contend for a key take turns, which TurnKeeper arranges.
      *
      * Outcomes. Update functions run on cached state, so a commit checks the version of each entry that they read. A caller
      * receives its outcome only after the store has confirmed these checks. This also holds for a no-op, an exception and a
@@ -29,8 +28,6 @@ final class UpdatePipeline<T> {
      * back-off delay, the lock is suspended and occupies no thread. A waiting caller of the batch resumes the attempt, or the
      * dispatcher if no caller waits. Update functions therefore never run on the thread that delivers a reply.
      */
-
-    private static final int MAX_BATCH_SIZE = Limits.MAX_MUTATIONS;
 
     /** After this many queued operations, a combiner passes the remaining work to the dispatcher. */
     private static final int MAX_COMBINED = 4_096;
@@ -44,6 +41,7 @@ final class UpdatePipeline<T> {
     private final CommitPlanner<T> planner;
     private final FunctionCaller functions;
     private final CombiningLock<WriteOperation<T, ?>> lock = new CombiningLock<>();
+    private final TurnKeeper<T> turns;
 
     /** The current attempt, from its first suspension until its end. Other threads count or abort its operations. */
     private volatile @Nullable CommitAttempt<T> publishedAttempt;
@@ -52,6 +50,7 @@ final class UpdatePipeline<T> {
         this.client = client;
         this.planner = planner;
         this.functions = functions;
+        this.turns = new TurnKeeper<>(client, planner, lock, this::resubmit);
     }
 
     // --- submitting -------------------------------------------------------------------------------------------------
@@ -82,18 +81,27 @@ final class UpdatePipeline<T> {
         client.requireOpen();
         client.requireNotHeld(operation.checks());
         operation.serveUnder(lock);
+        operation.setWaiting(TurnKeeper.waitingOf(operation));
         if (client.isTraced()) {
             operation.startSpan(client.context().tracing());
         }
         boolean maySpin = operation.isBlocking() && !client.isRemote();
         if (maySpin ? lock.tryLockSpinning() : lock.tryLock()) {
             operation.confine();
-            combine(new CommitAttempt<>(client, planner, lock, List.of(operation)));
+            combine(new CommitAttempt<>(client, planner, turns, lock, List.of(operation)));
         } else {
             operation.prepareToHelp();
             if (lock.enqueueAndTryLock(operation)) {
                 drain();
             }
+        }
+    }
+
+    /** Queues a write that has waited for its turn. The current thread may belong to a client library, so it never combines. */
+    private void resubmit(WriteOperation<T, ?> operation) {
+        if (lock.enqueueAndTryLock(operation)) {
+            lock.transfer(() -> Batches.handOff(
+                    List.<WriteOperation<T, ?>>of(operation), client.context().dispatcher(), this::drain));
         }
     }
 
@@ -127,26 +135,12 @@ final class UpdatePipeline<T> {
                 lock.transfer(() -> client.context().dispatcher().execute(this::drain));
                 return;
             }
-            List<WriteOperation<T, ?>> batch = nextBatch();
+            List<WriteOperation<T, ?>> batch = Batches.next(lock);
             combined += batch.size();
-            if (!finishOrSuspend(new CommitAttempt<>(client, planner, lock, batch))) {
+            if (!finishOrSuspend(new CommitAttempt<>(client, planner, turns, lock, batch))) {
                 return;
             }
         }
-    }
-
-    /** Removes the next batch from the queue. The batch is empty if another thread has emptied the queue first. */
-    private List<WriteOperation<T, ?>> nextBatch() {
-        WriteOperation<T, ?> next = lock.poll();
-        if (next != null && !(next instanceof BatchableOperation && lock.hasQueued())) {
-            return List.of(next);
-        }
-        List<WriteOperation<T, ?>> batch = new ArrayList<>();
-        while (next != null) {
-            batch.add(next);
-            next = batch.size() < MAX_BATCH_SIZE && lock.peek() instanceof BatchableOperation ? lock.poll() : null;
-        }
-        return batch;
     }
 
     /** Returns {@code true} if the attempt has ended and the current thread still holds the lock. */
@@ -168,6 +162,7 @@ final class UpdatePipeline<T> {
         publishedAttempt = attempt;
         if (client.isAborted()) {
             attempt.abort(); // close() may have missed the attempt
+            turns.close();
         }
         lock.suspend(() -> {
             var unused = step.whenComplete((result, failure) -> attempt.handOff(() -> resume(attempt)));
@@ -185,12 +180,13 @@ final class UpdatePipeline<T> {
     int pendingCount() {
         CommitAttempt<T> attempt = publishedAttempt;
         int inAttempt = attempt == null ? 0 : attempt.size();
-        return lock.queueLength() + Math.max(inAttempt, lock.isLocked() ? 1 : 0);
+        return lock.queueLength() + turns.waitingCount() + Math.max(inAttempt, lock.isLocked() ? 1 : 0);
     }
 
     /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
     void awaitIdle(long deadlineNanos) {
-        while (lock.isLocked() || lock.hasQueued()) {
+        // A write moves between the combiner and its turn, so the lock is read before and after the count.
+        while (lock.isLocked() || lock.hasQueued() || turns.waitingCount() > 0 || lock.isLocked()) {
             long remainingNanos = deadlineNanos - client.context().time().nanos();
             if (remainingNanos <= 0 || Thread.currentThread().isInterrupted()) {
                 return;
@@ -206,6 +202,7 @@ final class UpdatePipeline<T> {
         if (attempt != null) {
             attempt.abort();
         }
+        turns.close();
         for (Operation<T, ?> queued = lock.poll(); queued != null; queued = lock.poll()) {
             queued.abort();
         }

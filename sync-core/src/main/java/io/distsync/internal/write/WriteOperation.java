@@ -8,6 +8,7 @@ import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.version.Version;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,14 +19,26 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
 
     /*
      * Threads. The caller sets the lock, the span and the headers before it publishes the operation. Only the combiner counts
-     * conflicts.
+     * conflicts and decides about turns.
      */
+
+    /** How a write waits for its turn. {@code TurnKeeper} gives the reasons. */
+    enum Waiting {
+        /** Later writes proceed in the meantime. */
+        ASIDE,
+        /** Later writes stay behind it. */
+        IN_LINE,
+        /** It takes no turns. */
+        NEVER
+    }
 
     private @Nullable CombiningLock<WriteOperation<T, ?>> lock;
     private SyncTracing.Span span = SyncTracing.Span.NONE;
     private Map<String, String> headers = Map.of();
-    private boolean nested;
+    private boolean untraced;
     private int conflicts;
+    private Waiting waiting = Waiting.IN_LINE;
+    private volatile boolean needsTurn;
 
     WriteOperation(TopicClient<T> client) {
         super(client);
@@ -36,6 +49,18 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
 
     /** Sets the outcome after the store has applied the commit. */
     abstract void complete(Committed committed);
+
+    /** Returns the keys that the operation checks or writes. */
+    abstract Collection<String> keys();
+
+    boolean sharesCommit() {
+        return false;
+    }
+
+    /** Returns whether the caller has chosen the checks, and receives a conflict as the result. */
+    boolean isConditional() {
+        return false;
+    }
 
     /** Returns the key that must be cached before the operation can be planned, if any. */
     @Nullable
@@ -77,22 +102,40 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
         }
     }
 
-    /** Makes the operation one step of an enclosing call, whose deadline and span it shares. That call ends the span. */
-    final void nestIn(long deadlineNanos, SyncTracing.Span enclosing) {
-        nested = true;
-        setDeadline(deadlineNanos);
-        setSpan(enclosing);
+    final int conflicts() {
+        return conflicts;
+    }
+
+    final Waiting waiting() {
+        return waiting;
+    }
+
+    final void setWaiting(Waiting value) {
+        waiting = value;
+    }
+
+    final boolean needsTurn() {
+        return needsTurn;
+    }
+
+    final void markNeedsTurn() {
+        needsTurn = true;
+    }
+
+    @Override
+    final boolean isDelayedByContention() {
+        return needsTurn || client().isContended();
+    }
+
+    final void markUntraced() {
+        untraced = true;
     }
 
     final void startSpan(SyncTracing tracing) {
-        if (!nested) {
-            setSpan(tracing.call(client().givenName(), spanName()));
+        if (!untraced) {
+            span = tracing.call(client().givenName(), spanName());
+            headers = PropagatedHeaders.of(span.headers());
         }
-    }
-
-    private void setSpan(SyncTracing.Span started) {
-        span = started;
-        headers = PropagatedHeaders.of(started.headers());
     }
 
     final SyncTracing.Span span() {
@@ -107,7 +150,7 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
     @Override
     final void onDone() {
         super.onDone();
-        if (span != SyncTracing.Span.NONE && !nested) {
+        if (span != SyncTracing.Span.NONE) {
             Throwable failure = failure();
             span.end(SpanOutcomes.ofCall(failure == null ? result() : null, failure), failure);
         }

@@ -1,0 +1,303 @@
+package io.distsync.internal.write;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Turns;
+import io.distsync.internal.concurrent.CombiningLock;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Limits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which writes of one topic wait for a {@link Turn}, and keeps them meanwhile (ADR 0048). */
+final class TurnKeeper<T> {
+
+    /*
+     * Order. A blocking call is concurrent with all later calls, so it steps aside, and the pipeline continues with other keys.
+     * When its turn starts, it enters the queue again and brings along the calls that have joined it. An asynchronous call must
+     * precede all later calls (S33), so its whole batch waits in line, with one place for all its keys.
+     *
+     * Cycles. A node that cannot commit must not wait for one turn while it occupies another. A batch that waits in line
+     * therefore gives up the topic's other places, and the writes that a function starts in the meantime take no turns.
+     *
+     * Threads. Any thread may call waitingCount() and close(). Only the combiner calls the other instance methods.
+     */
+
+    /** A first conflict usually shows only that the cache was outdated. */
+    private static final int CONFLICTS_BEFORE_TURN = 2;
+
+    /** A batch takes no further operations after this time, so that its commit arrives within the turn. */
+    private static final Duration DRAFT_TIME = Duration.ofMillis(100);
+
+    private static final ThreadLocal<Boolean> OCCUPIES_PLACE = ThreadLocal.withInitial(() -> false);
+
+    private final TopicClient<T> client;
+    private final CommitPlanner<T> planner;
+    private final CombiningLock<WriteOperation<T, ?>> lock;
+    private final Consumer<WriteOperation<T, ?>> resubmit;
+
+    /** The turns of the writes that have stepped aside, by {@link #groupOf group}. */
+    private final Map<Object, Turn<T>> aside = new ConcurrentHashMap<>();
+
+    /** The contended keys that this node has written out of turn since its last turn. */
+    private final Set<String> overtaken = new HashSet<>();
+
+    /** The turns of the current attempt. */
+    private volatile List<Turn<T>> held = List.of();
+
+    /** @param resubmit queues a write again, from any thread */
+    TurnKeeper(
+            TopicClient<T> client,
+            CommitPlanner<T> planner,
+            CombiningLock<WriteOperation<T, ?>> lock,
+            Consumer<WriteOperation<T, ?>> resubmit) {
+        this.client = client;
+        this.planner = planner;
+        this.lock = lock;
+        this.resubmit = resubmit;
+    }
+
+    /**
+     * The operations with which an attempt continues.
+     *
+     * @param turn the step that the attempt must wait for, if any
+     */
+    record Admission<T>(
+            List<WriteOperation<T, ?>> batch, @Nullable CompletableFuture<?> turn) {
+
+        Admission {
+            batch = List.copyOf(batch); // Other threads may read the batch of an attempt.
+        }
+    }
+
+    /** Returns how a write that the current thread submits may wait. */
+    static WriteOperation.Waiting waitingOf(WriteOperation<?, ?> write) {
+        if (OCCUPIES_PLACE.get()) {
+            return WriteOperation.Waiting.NEVER;
+        }
+        return write.isBlocking() ? WriteOperation.Waiting.ASIDE : WriteOperation.Waiting.IN_LINE;
+    }
+
+    // --- before a commit --------------------------------------------------------------------------------------------
+
+    /** Adds the writes whose turn has started, and removes those that must wait. Returns {@code null} if nothing changes. */
+    @Nullable
+    Admission<T> admit(List<WriteOperation<T, ?>> given) {
+        Turns store = client.turns();
+        if (aside.isEmpty() && (store == null || !anyMustWait(store, given))) {
+            return null;
+        }
+        given.forEach(Operation::endConfinement);
+        List<WriteOperation<T, ?>> batch = withReturnedWrites(given);
+        List<WriteOperation<T, ?>> admitted = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            WriteOperation<T, ?> write = batch.get(i);
+            if (store == null || !mustWait(store, write)) {
+                admitted.add(write);
+            } else if (write.waiting() == WriteOperation.Waiting.ASIDE) {
+                stepAside(store, write);
+            } else if (admitted.stream().anyMatch(this::hasTurn)) {
+                lock.requeue(batch.subList(i, batch.size()));
+                break;
+            } else {
+                admitted.addAll(batch.subList(i, batch.size()));
+                return waitInLine(store, admitted);
+            }
+        }
+        return new Admission<>(admitted, null);
+    }
+
+    private boolean anyMustWait(Turns store, List<WriteOperation<T, ?>> batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (mustWait(store, batch.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The version that a conditional write expects would be outdated after a wait. It may therefore overtake a queue once. */
+    private boolean mustWait(Turns store, WriteOperation<T, ?> write) {
+        boolean contended = write.isConditional()
+                ? !overtaken.isEmpty()
+                        && write.keys().stream().anyMatch(key -> overtaken.contains(key) && isContended(store, key))
+                : write instanceof BatchableOperation<T, ?> single && isContended(store, single.key());
+        return (contended || write.needsTurn())
+                && write.waiting() != WriteOperation.Waiting.NEVER
+                && !write.isDone()
+                && !hasTurn(write);
+    }
+
+    private boolean isContended(Turns store, String key) {
+        return aside.containsKey(key)
+                || store.isContended(client.format().topic().name(), key);
+    }
+
+    private boolean hasTurn(WriteOperation<T, ?> write) {
+        return write.keys().stream().anyMatch(this::hasTurn);
+    }
+
+    private boolean hasTurn(String key) {
+        return held.stream().anyMatch(turn -> !turn.hasEnded() && turn.keys().contains(key));
+    }
+
+    private void stepAside(Turns store, WriteOperation<T, ?> write) {
+        write.markNeedsTurn();
+        Turn<T> turn = aside.get(groupOf(write));
+        if (turn != null) {
+            turn.writes().add(write);
+        } else {
+            turn = newTurn(store, List.of(write));
+            aside.put(groupOf(write), turn);
+            var unused = turn.await().thenRun(() -> resubmit.accept(write));
+        }
+        if (client.isAborted()) {
+            close(); // The closing thread may have missed the write.
+        }
+    }
+
+    /** Writes share a place if they can share a commit and have the same key. */
+    private static Object groupOf(WriteOperation<?, ?> write) {
+        return write instanceof BatchableOperation<?, ?> single && write.sharesCommit() ? single.key() : write;
+    }
+
+    /** Replaces each write that has entered the queue again with its whole group. */
+    private List<WriteOperation<T, ?>> withReturnedWrites(List<WriteOperation<T, ?>> batch) {
+        List<WriteOperation<T, ?>> all = new ArrayList<>();
+        for (WriteOperation<T, ?> write : batch) {
+            Turn<T> turn = aside.get(groupOf(write));
+            if (turn != null && turn.writes().peek() == write) {
+                held = Stream.concat(held.stream(), Stream.of(turn)).toList();
+                aside.remove(groupOf(write));
+                all.addAll(turn.writes());
+                begin(turn);
+            } else {
+                all.add(write);
+            }
+        }
+        return all;
+    }
+
+    private Admission<T> waitInLine(Turns store, List<WriteOperation<T, ?>> given) {
+        for (Turn<T> turn : aside.values()) {
+            turn.writes()
+                    .forEach(write ->
+                            write.setWaiting(WriteOperation.Waiting.IN_LINE)); // Each loses its place only once.
+            turn.leave();
+        }
+        List<WriteOperation<T, ?>> batch = withReturnedWrites(Batches.extend(given, lock));
+        release();
+        Turn<T> turn = newTurn(store, batch);
+        held = List.of(turn);
+        client.recordContention();
+        return new Admission<>(batch, turn.await().thenApply(started -> turn));
+    }
+
+    /** Returns the batch that has waited in line, with the writes that have arrived in the meantime. */
+    List<WriteOperation<T, ?>> afterWait(List<WriteOperation<T, ?>> batch) {
+        held.forEach(this::begin);
+        return List.copyOf(Batches.extend(batch, lock));
+    }
+
+    private Turn<T> newTurn(Turns store, List<WriteOperation<T, ?>> writes) {
+        List<String> keys = writes.stream()
+                .flatMap(write -> write.keys().stream())
+                .distinct()
+                .limit(Limits.MAX_MUTATIONS)
+                .toList();
+        return new Turn<>(
+                client.context(),
+                store,
+                new Turns.Place(client.format().topic().name(), planner.nextRequestId(), keys),
+                writes);
+    }
+
+    private void begin(Turn<T> turn) {
+        overtaken.removeAll(turn.keys());
+        turn.entries().ifPresent(page -> planner.cache().recordEarlierRead(turn.keys(), page));
+    }
+
+    /** Applies the operations of the batch, within a limited time if other nodes may be waiting. */
+    Draft<T> draft(List<WriteOperation<T, ?>> batch) {
+        if (held.isEmpty() && aside.isEmpty()) {
+            return planner.draft(batch, () -> true);
+        }
+        TimeSource time = client.context().time();
+        long deadlineNanos = time.nanos() + DRAFT_TIME.toNanos();
+        boolean outer = OCCUPIES_PLACE.get();
+        OCCUPIES_PLACE.set(true);
+        try {
+            return planner.draft(batch, () -> time.nanos() - deadlineNanos < 0);
+        } finally {
+            OCCUPIES_PLACE.set(outer);
+        }
+    }
+
+    // --- after a commit ---------------------------------------------------------------------------------------------
+
+    void onConflict(List<WriteOperation<T, ?>> batch, CommitResult.Conflict conflict) {
+        held.stream().filter(turn -> !turn.hasEnded()).forEach(Turn::afterConflict);
+        Set<String> lost = conflict.failed().stream()
+                .map(failed -> ((Check.VersionIs) failed.check()).key())
+                .collect(Collectors.toSet());
+        for (WriteOperation<T, ?> write : batch) {
+            if (write.conflicts() >= CONFLICTS_BEFORE_TURN && lost.containsAll(write.keys())) {
+                write.markNeedsTurn();
+                client.recordContention();
+            }
+        }
+    }
+
+    void onCommitted(Commit commit, CommitResult.Committed committed) {
+        if (overtaken.size() > Limits.MAX_MUTATIONS) {
+            overtaken.clear();
+        }
+        Turns store = client.turns();
+        for (int i = 0; store != null && i < committed.outcomes().size(); i++) {
+            Change change = committed.outcome(i);
+            if (change != null && isContended(store, change.key()) && !hasTurn(change.key())) {
+                overtaken.add(change.key());
+            }
+        }
+        if (held.isEmpty()) {
+            client.recordNoContention();
+        } else {
+            held.forEach(turn -> turn.afterCommit(commit));
+        }
+    }
+
+    /** Ends the turns of the current attempt. */
+    void release() {
+        if (!held.isEmpty()) {
+            held.forEach(Turn::leave);
+            held = List.of();
+        }
+    }
+
+    // --- any thread -------------------------------------------------------------------------------------------------
+
+    /** Returns an estimate of the number of writes that have stepped aside. */
+    int waitingCount() {
+        return aside.values().stream().mapToInt(turn -> turn.writes().size()).sum();
+    }
+
+    /** Fails the waiting writes, and gives up all places. */
+    void close() {
+        Stream.concat(aside.values().stream(), held.stream()).forEach(turn -> {
+            turn.writes().forEach(Operation::abort);
+            turn.leave();
+        });
+    }
+}

@@ -1,0 +1,306 @@
+package io.distsync;
+
+import static io.distsync.Nodes.eventually;
+import static io.distsync.Nodes.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Page;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
+import io.distsync.backend.Turns.Place;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.SimulatedConnection;
+import io.distsync.time.VirtualTime;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The clock of the store stands still here, so a forgotten place or a cycle of turns blocks a test. */
+@Timeout(120)
+class TurnsTest {
+
+    private static final Topic<Counter> TOPIC =
+            Topic.of("contended", Counter.class).withInitial(() -> Counter.ZERO);
+    private static final Turns.Place RIVAL = new Turns.Place(TOPIC.name(), new RequestId(1, 1), List.of("hot"));
+
+    private final VirtualTime time = new VirtualTime();
+    private final LocalSyncBackend store = LocalSyncBackend.builder().time(time).build();
+    private final Turns turns = store.turns().orElseThrow();
+    private final Set<Turns.Place> places = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger commits = new AtomicInteger();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private volatile Function<Turns.Place, CompletionStage<Optional<Page>>> requests = turns::request;
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : opened) {
+            resource.close();
+        }
+        store.close();
+    }
+
+    @Test
+    @DisplayName("S40: an update without contention is one commit and takes no place")
+    void noContention() {
+        SyncService node = open();
+
+        for (int i = 0; i < 10; i++) {
+            node.optimisticUpdate(TOPIC, state -> state.plus(1));
+        }
+
+        assertThat(commits).hasValue(10);
+        assertThat(places).isEmpty();
+    }
+
+    @Test
+    @DisplayName("S40: other keys proceed while blocking calls wait, and these share one place and one commit")
+    void otherKeysProceed() {
+        SyncService node = open();
+        join(turns.request(RIVAL));
+        List<Together.Running<?>> waiting = List.of(startUpdate(node), startUpdate(node), startUpdate(node));
+        eventually(() -> assertThat(waiting).allMatch(call -> call.thread().getState() == Thread.State.TIMED_WAITING));
+
+        node.map(TOPIC).update("cold", state -> state.plus(1));
+
+        assertThat(node.map(TOPIC).get("hot")).isEmpty();
+        turns.leave(RIVAL);
+        waiting.forEach(Together.Running::result);
+        assertThat(node.map(TOPIC).get("hot").orElseThrow().value()).isEqualTo(Counter.of(3));
+        assertThat(places).hasSize(1);
+        assertThat(commits).hasValue(2);
+    }
+
+    @Test
+    @DisplayName("S33: no write overtakes an asynchronous call that waits for its turn")
+    void asynchronousCallsKeepTheirOrder() {
+        SyncMap<Counter> map = open().map(TOPIC);
+        join(turns.request(RIVAL));
+
+        var hot = map.updateAsync("hot", state -> state.plus(1));
+        var cold = map.putAsync("cold", Counter.ZERO);
+
+        assertThat(commits).hasValue(0);
+        turns.leave(RIVAL);
+        assertThat(join(hot).version()).isLessThan(join(cold).version());
+    }
+
+    @Test
+    @DisplayName("S38: a timeout in the queue is not applied, names contention and frees the place")
+    void timeoutNamesContention() {
+        SyncService node = open(builder -> builder.timeout(Duration.ofMillis(50)));
+        join(turns.request(RIVAL));
+
+        assertThat(startUpdate(node).failure())
+                .isInstanceOf(DeadlineExceededException.class)
+                .hasMessageContaining("because of contention");
+        assertThat(Nodes.failureOf(() -> node.map(TOPIC).removeAsync("hot")))
+                .isInstanceOf(DeadlineExceededException.class)
+                .hasMessageContaining("because of contention");
+
+        turns.leave(RIVAL);
+        awaitNoPlace();
+        assertThat(commits).hasValue(0);
+    }
+
+    @Test
+    @DisplayName("S39: the places of several dead nodes expire together")
+    void deadNodes() {
+        for (int dead = 0; dead < 10; dead++) {
+            var unused = turns.request(new Turns.Place(TOPIC.name(), new RequestId(dead, 1), RIVAL.keys()));
+        }
+        var update = open().map(TOPIC).updateAsync("hot", state -> state.plus(1));
+        assertThat(commits).hasValue(0);
+
+        time.advance(Duration.ofSeconds(1).minus(Turns.MAX_WAIT));
+
+        assertThat(join(update).value()).isEqualTo(Counter.of(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writeProceedsIfItsRequestFailsOrGetsNoReply(boolean fails) {
+        join(turns.request(RIVAL));
+        requests = place ->
+                fails ? CompletableFuture.failedFuture(new RejectedException("no")) : new CompletableFuture<>();
+
+        assertThat(open().map(TOPIC).update("hot", state -> state.plus(1)).value())
+                .isEqualTo(Counter.of(1));
+    }
+
+    @Test
+    void closingFailsAWaitingWriteAndFreesItsPlace() {
+        SyncService node = open(builder -> builder.shutdownGrace(Duration.ZERO));
+        join(turns.request(RIVAL));
+        Together.Running<?> waiting = startUpdate(node);
+        eventually(() -> assertThat(places).hasSize(1));
+
+        node.close();
+
+        assertThat(waiting.failure()).isInstanceOf(ServiceClosedException.class);
+        turns.leave(RIVAL);
+        awaitNoPlace();
+    }
+
+    @Test
+    void closingWaitsForAWriteThatWaitsForItsTurn() {
+        SyncService node = open();
+        join(turns.request(RIVAL));
+        Together.Running<Versioned<Counter>> waiting = startUpdate(node);
+        eventually(() -> assertThat(places).hasSize(1));
+        Together.Running<?> closing = Together.start("closing", Executors.callable(node::close));
+        eventually(() -> assertThat(closing.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+
+        turns.leave(RIVAL);
+
+        assertThat(waiting.result().value()).isEqualTo(Counter.of(1));
+        closing.result();
+    }
+
+    @Test
+    @DisplayName("S5: a function that runs in a turn does not wait for the turn of another topic")
+    void nestedUpdateTakesNoTurn() {
+        SyncService node = open();
+        Topic<Counter> outer = TOPIC.withName("outer");
+        Turns.Place before = new Turns.Place(outer.name(), new RequestId(2, 1), List.of(""));
+        join(turns.request(RIVAL));
+        join(turns.request(before));
+        var update = node.optimisticUpdateAsync(
+                outer,
+                state -> node.map(TOPIC).update("hot", hot -> hot.plus(1)).value());
+
+        turns.leave(before);
+
+        assertThat(join(update).value()).isEqualTo(Counter.of(1));
+    }
+
+    @Test
+    @DisplayName("S38: a batch of slow functions is divided, so that each commit arrives within its turn")
+    void slowBatchIsDivided() {
+        VirtualTime nodeTime = new VirtualTime();
+        SyncMap<Counter> map = open(builder -> builder.time(nodeTime)).map(TOPIC);
+        join(turns.request(RIVAL));
+        var updates = Stream.generate(() -> map.updateAsync("hot", state -> {
+                    nodeTime.advance(Duration.ofMillis(60));
+                    return state.plus(1);
+                }))
+                .limit(3)
+                .toList();
+
+        turns.leave(RIVAL);
+
+        assertThat(updates)
+                .map(update -> join(update).value())
+                .containsExactly(Counter.of(1), Counter.of(2), Counter.of(3));
+        assertThat(commits).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 40})
+    @DisplayName(
+            "S33: blocking and asynchronous writes of contending nodes apply once each, in the order of each thread")
+    void mixedWrites(int keys) {
+        List<SyncService> nodes = Stream.generate(this::open).limit(5).toList();
+        Together.run(20, thread -> {
+            Random random = new Random(thread);
+            SyncMap<Counter> map = nodes.get(thread % nodes.size()).map(TOPIC);
+            List<CompletableFuture<Version>> versions = new ArrayList<>();
+            for (int i = 0; i < 150; i++) {
+                String key = "key" + random.nextInt(keys);
+                versions.add(
+                        random.nextInt(20) < thread
+                                ? map.updateAsync(key, state -> state.plus(1)).thenApply(Versioned::version)
+                                : CompletableFuture.completedFuture(
+                                        map.update(key, state -> state.plus(1)).version()));
+            }
+            assertThat(versions).map(Nodes::join).isSorted();
+        });
+
+        assertThat(open().map(TOPIC).read(Selection.first("", keys)).entries().stream()
+                        .mapToLong(entry -> entry.versioned().value().value())
+                        .sum())
+                .isEqualTo(3_000);
+        assertThat(places).isNotEmpty();
+        awaitNoPlace();
+    }
+
+    private void awaitNoPlace() {
+        eventually(() ->
+                assertThat(places).flatMap(Turns.Place::keys).noneMatch(key -> turns.isContended(TOPIC.name(), key)));
+    }
+
+    private static Together.Running<Versioned<Counter>> startUpdate(SyncService node) {
+        return Together.start("update", () -> node.map(TOPIC).update("hot", state -> state.plus(1)));
+    }
+
+    private SyncService open() {
+        return open(builder -> builder);
+    }
+
+    private SyncService open(UnaryOperator<SyncService.Builder> settings) {
+        SyncBackend connection = new SimulatedConnection(new CountingBackend(), Duration.ofNanos(200_000));
+        SyncService node = settings.apply(SyncService.builder(connection).timeout(Nodes.PATIENCE))
+                .build();
+        opened.addAll(List.of(node, connection));
+        return node;
+    }
+
+    private final class CountingBackend extends ForwardingSyncBackend implements Turns {
+
+        CountingBackend() {
+            super(store);
+        }
+
+        @Override
+        public CompletionStage<CommitResult> commit(Commit commit) {
+            commits.incrementAndGet();
+            return super.commit(commit);
+        }
+
+        @Override
+        public Optional<Turns> turns() {
+            return Optional.of(this);
+        }
+
+        @Override
+        public boolean isContended(String topic, String key) {
+            return turns.isContended(topic, key);
+        }
+
+        @Override
+        public CompletionStage<Optional<Page>> request(Place place) {
+            places.add(place);
+            return requests.apply(place);
+        }
+
+        @Override
+        public void leave(Place place) {
+            turns.leave(place);
+        }
+    }
+}
