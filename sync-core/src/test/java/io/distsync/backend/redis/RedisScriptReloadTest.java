@@ -11,6 +11,8 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
+import io.distsync.testsupport.net.CountingProxy;
+import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -22,6 +24,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the recovery from a flushed script cache, and that the scripts of other clients cause no eviction. */
 @ServerTest
@@ -80,6 +84,20 @@ class RedisScriptReloadTest extends RedisTestCase {
 
         assertThat(answer(backend.commit(firstCommit(0)))).isInstanceOf(Committed.class);
         assertThat(loads()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+script", "-script"})
+    void connectingToAServerThatHasTheScriptsTransfersAtMost30Kilobytes(String permission) {
+        server.call("ACL", "SETUSER", "caller", "on", ">secret", "~*", "&*", "+@all", permission);
+        try (CountingProxy proxy = CountingProxy.to(server.port(), Protocol.REDIS);
+                SyncBackend other = open(RedisURI.create("redis://caller:secret@127.0.0.1:" + proxy.port()))) {
+            assertThat(answer(other.commit(firstCommit(0)))).isInstanceOf(Committed.class);
+
+            assertThat(proxy.traffic().bytes()).isLessThanOrEqualTo(30_000);
+        } finally {
+            server.call("ACL", "DELUSER", "caller");
+        }
     }
 
     @Test

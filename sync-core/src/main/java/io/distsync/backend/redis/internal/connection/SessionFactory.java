@@ -9,7 +9,6 @@ import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +16,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Creates sessions. The handshake opens the connections, runs the {@link ServerCheck}, reads the incarnation of the
- * server and loads the scripts for that incarnation.
+ * server and loads those scripts for that incarnation that the server lacks.
  */
 public final class SessionFactory {
 
@@ -147,23 +147,37 @@ public final class SessionFactory {
         return withFsyncSetting(commands.async(), reported).thenCompose(info -> {
             info.requireUsable(settings.clustered());
             Map<Kind, Script> texts = scripts.forIncarnation(info.incarnation(), info.former());
-            return load(commands.async(), info, texts)
+            return loadMissing(commands.async(), info, List.copyOf(texts.values()))
                     .thenApply(loaded -> new Session(commands, channels, confirmations, info, texts));
         });
     }
 
-    private static CompletableFuture<Void> load(
-            RedisAsyncCommands<byte[], byte[]> commands, ServerInfo info, Map<Kind, Script> texts) {
-        List<CompletionStage<Void>> loads = new ArrayList<>();
-        for (Script script : texts.values()) {
-            loads.add(info.loadsScriptsLocally() ? load(commands, script) : evaluate(commands, script));
-        }
-        return CompletableFuture.allOf(
-                loads.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
+    /** A digest covers the incarnation, so a script of another incarnation never counts as present. */
+    private static CompletableFuture<Void> loadMissing(
+            RedisAsyncCommands<byte[], byte[]> commands, ServerInfo info, List<Script> texts) {
+        CompletionStage<List<Boolean>> existing =
+                commands.scriptExists(texts.stream().map(Script::digest).toArray(String[]::new));
+        return CompletableFuture.allOf(IntStream.range(0, texts.size())
+                .mapToObj(i -> existing.thenApply(found -> found.get(i))
+                        .exceptionallyCompose(denied -> probe(commands, texts.get(i)))
+                        .thenCompose(exists ->
+                                exists ? CompletableFuture.completedFuture(null) : load(commands, info, texts.get(i)))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Finds out whether the server has a script, for a user who may not run SCRIPT. Without keys, a script has no effect. */
+    private static CompletionStage<Boolean> probe(RedisAsyncCommands<byte[], byte[]> commands, Script script) {
+        return commands.evalsha(script.digest(), ScriptOutputType.VALUE, NO_KEYS)
+                .handle((reply, failure) -> failure == null);
     }
 
     /** Prefers SCRIPT LOAD, because newer servers evict scripts that EVAL has loaded. Uses EVAL if SCRIPT is denied. */
-    private static CompletionStage<Void> load(RedisAsyncCommands<byte[], byte[]> commands, Script script) {
+    private static CompletionStage<Void> load(
+            RedisAsyncCommands<byte[], byte[]> commands, ServerInfo info, Script script) {
+        if (!info.loadsScriptsLocally()) {
+            return evaluate(commands, script);
+        }
         return commands.scriptLoad(script.text())
                 .thenAccept(digest -> {})
                 .exceptionallyCompose(denied -> evaluate(commands, script));
