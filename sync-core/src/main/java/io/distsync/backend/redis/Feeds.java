@@ -18,11 +18,14 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +52,14 @@ final class Feeds implements Server.Listener {
     /** A feed waits between one and two of these periods for an announced commit. */
     private static final Duration BROADCAST_WAIT = Duration.ofMillis(500);
 
+    /** Receives the messages of a pseudo-topic, which has a channel but no commits. */
+    private record Receiver(Consumer<byte[]> onMessage, CompletableFuture<Void> subscribed) {}
+
     private final Names names;
     private final @Nullable Broadcaster broadcaster;
     private final Scheduler scheduler;
     private final ConcurrentHashMap<String, Feed> feeds = new ConcurrentHashMap<>();
+    private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
     private @Nullable Topology topology;
     private @Nullable Iterator<Feed> rotation;
     private final Queue<Feed> rechecks = new ConcurrentLinkedQueue<>();
@@ -64,13 +71,24 @@ final class Feeds implements Server.Listener {
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
         if (broadcaster != null) {
-            feeds.put(BypassNotice.TOPIC, new Feed(BypassNotice.TOPIC));
+            var unused = listen(
+                    BypassNotice.TOPIC, topic -> broadcaster.onBypassed(new String(topic, StandardCharsets.US_ASCII)));
         }
     }
 
     /** Sets the topology. This call must precede the first subscription. */
     synchronized void setTopology(Topology value) {
         topology = value;
+    }
+
+    /** Subscribes to a pseudo-topic until the backend closes. The result completes when a server first confirms that. */
+    synchronized CompletableFuture<Void> listen(String pseudoTopic, Consumer<byte[]> onMessage) {
+        Receiver receiver = new Receiver(onMessage, new CompletableFuture<>());
+        Feed feed = new Feed(pseudoTopic);
+        receivers.put(pseudoTopic, receiver);
+        feeds.put(pseudoTopic, feed);
+        subscribe(feed);
+        return receiver.subscribed();
     }
 
     /** Adds a new follower and starts it. */
@@ -129,7 +147,7 @@ final class Feeds implements Server.Listener {
         }
         while (topics.size() < limit && iterator.hasNext()) {
             Feed feed = iterator.next();
-            if (feed.isAttached() && !feed.topic.equals(BypassNotice.TOPIC)) {
+            if (feed.isAttached() && !receivers.containsKey(feed.topic)) {
                 topics.add(feed.topic);
             }
         }
@@ -178,6 +196,10 @@ final class Feeds implements Server.Listener {
         Feed feed = feeds.get(names.topicOf(channel));
         if (feed != null && isSubscribedAt(feed, server)) {
             feed.setAttached(true);
+            Receiver receiver = receivers.get(feed.topic);
+            if (receiver != null) {
+                receiver.subscribed().complete(null);
+            }
         }
     }
 
@@ -248,8 +270,9 @@ final class Feeds implements Server.Listener {
         if (feed == null) {
             return;
         }
-        if (broadcaster != null && topic.equals(BypassNotice.TOPIC)) {
-            broadcaster.onBypassed(new String(content, StandardCharsets.US_ASCII));
+        Receiver receiver = receivers.get(topic);
+        if (receiver != null) {
+            receiver.onMessage().accept(content);
             return;
         }
         try {

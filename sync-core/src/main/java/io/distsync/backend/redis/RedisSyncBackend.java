@@ -10,6 +10,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.Turns;
 import io.distsync.backend.redis.internal.cache.CacheNames;
 import io.distsync.backend.redis.internal.cache.RedisCacheStore;
 import io.distsync.backend.redis.internal.connection.ClusterTopology;
@@ -98,6 +99,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private final Feeds feeds;
     private final ConcurrencyLimit followerReads = new ConcurrencyLimit(MAX_FOLLOWER_READS);
     private final Topology topology;
+    private final RedisTurns turns;
     private final TopicScripts scripts;
     private final LeaseRenewals renewals;
     private final ServerClock clock;
@@ -124,7 +126,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         cacheStoreFactory = builder.cacheStores(topology, settings, scheduler, cacheStores::remove);
         feeds.setTopology(topology);
         TopicRouter router = new TopicRouter(topology, names, this::isClosed);
-        scripts = new TopicScripts(router, names);
+        turns = new RedisTurns(router, names, feeds, this, scheduler);
+        scripts = new TopicScripts(router, names, turns);
         renewals = new LeaseRenewals(router, names);
         clock = new ServerClock(topology, names);
         outbox =
@@ -310,6 +313,11 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return checked(admin);
+    }
+
+    @Override
+    public Optional<Turns> turns() {
+        return Optional.of(turns);
     }
 
     /** Returns a store on the servers of this backend. It opens one more connection to each server. */

@@ -14,8 +14,10 @@ import io.distsync.backend.redis.internal.script.QueueScript;
 import io.distsync.backend.redis.internal.script.Replies;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
+import io.distsync.backend.redis.internal.script.TurnScript;
 import io.distsync.backend.redis.internal.script.UpdateScript;
 import io.distsync.version.Version;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -27,10 +29,12 @@ final class TopicScripts {
 
     private final TopicRouter router;
     private final Names names;
+    private final RedisTurns turns;
 
-    TopicScripts(TopicRouter router, Names names) {
+    TopicScripts(TopicRouter router, Names names, RedisTurns turns) {
         this.router = router;
         this.names = names;
+        this.turns = turns;
     }
 
     CompletionStage<CommitResult> commit(Commit commit) {
@@ -45,36 +49,47 @@ final class TopicScripts {
 
     private CompletionStage<CommitResult> commitUpdate(Server server, Commit commit) {
         UpdateScript script = new UpdateScript(commit);
-        return server.run(Kind.UPDATE, names.putKeys(commit.topic()), script.arguments())
+        return run(server, commit, Kind.UPDATE, names.putKeys(commit.topic()), script.arguments())
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(script.result(reply)));
     }
 
     private CompletionStage<CommitResult> commitPuts(Server server, Commit commit) {
-        return server.run(Kind.PUT, names.putKeys(commit.topic()), ScriptArguments.put(commit))
+        return run(server, commit, Kind.PUT, names.putKeys(commit.topic()), ScriptArguments.put(commit))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(Replies.put(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitToQueue(Server server, Commit commit) {
-        return server.run(Kind.QUEUE, names.queueKeys(commit.topic()), QueueScript.arguments(commit))
+        return run(server, commit, Kind.QUEUE, names.queueKeys(commit.topic()), QueueScript.arguments(commit))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(QueueScript.result(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitAppend(Server server, Commit commit) {
-        return server.run(Kind.APPEND, names.queueKeys(commit.topic()), AppendScript.arguments(commit))
+        return run(server, commit, Kind.APPEND, names.queueKeys(commit.topic()), AppendScript.arguments(commit))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(AppendScript.result(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitGeneral(Server server, Commit commit) {
-        return server.run(Kind.COMMIT, names.keys(commit.topic()), ScriptArguments.commit(commit))
+        return run(server, commit, Kind.COMMIT, names.keys(commit.topic()), ScriptArguments.commit(commit))
                 .thenApply(reply -> Replies.commit(commit, reply));
+    }
+
+    /** Runs a commit script, and passes the contended keys of its reply to the turns. */
+    private CompletionStage<List<?>> run(Server server, Commit commit, Kind kind, byte[][] keys, byte[][] arguments) {
+        return server.run(kind, keys, arguments).thenApply(framed -> {
+            TurnScript.CommitReply reply = TurnScript.CommitReply.parse(framed);
+            if (Replies.isCommitted(reply.outcome()) || Replies.isConflict(reply.outcome())) {
+                turns.onReply(commit, reply.contendedKeys());
+            }
+            return reply.outcome();
+        });
     }
 
     CompletionStage<Page> read(String topic, Selection selection) {

@@ -13,11 +13,13 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
@@ -26,6 +28,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -35,6 +38,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,6 +82,43 @@ class RedisClusterTest {
         return RedisSyncBackend.builder(driver, seed())
                 .sweep(Duration.ofMillis(50))
                 .build();
+    }
+
+    @Test
+    void turnsAreHandedOverByMessageAfterTheirSlotHasMoved() {
+        String topic = "turns";
+        try (Scheduler scheduler = new EndlessWaits();
+                SyncBackend backend = RedisSyncBackend.builder(driver, seed())
+                        .scheduler(scheduler)
+                        .build()) {
+            add(backend, topic, 1, Version.ABSENT);
+            awaitHandover(backend, topic);
+
+            SlotMigration migration = new SlotMigration(cluster, SlotHash.getSlot(topic));
+            migration.begin();
+            migration.finish();
+
+            awaitHandover(backend, topic);
+        }
+    }
+
+    /** Tries with new keys until the node has subscribed at the server of the topic. */
+    private static void awaitHandover(SyncBackend backend, String topic) {
+        Turns turns = backend.turns().orElseThrow();
+        await().atMost(BOUND).ignoreExceptions().until(() -> {
+            RequestId holder = new RequestId(ThreadLocalRandom.current().nextLong(), 1);
+            String key = holder.toString();
+            answer(turns.request(new Turns.Place(topic, holder, List.of(key))));
+            CompletionStage<Optional<Page>> next =
+                    turns.request(new Turns.Place(topic, new RequestId(~holder.sender(), 1), List.of(key)));
+            answer(backend.commit(Commit.of(topic, holder, Version.ABSENT, List.of(), List.of(Mutation.add(key, 1)))));
+            return next.toCompletableFuture()
+                            .get(1, TimeUnit.SECONDS)
+                            .orElseThrow()
+                            .entries()
+                            .size()
+                    == 1;
+        });
     }
 
     @Test

@@ -104,6 +104,11 @@ public final class Names {
         return all;
     }
 
+    /** Returns the keys of {@code turn.lua}. */
+    public byte[][] turnKeys(String topic) {
+        return new byte[][] {key("turns:{" + topic + "}")};
+    }
+
     /** Returns the keys of {@code page.lua}. */
     public byte[][] pageKeys(String topic) {
         return new byte[][] {state(topic), leases(topic), names(topic), due(slot(topic))};

@@ -69,6 +69,10 @@ public final class Replies {
         return !reply.isEmpty() && text(reply, 0).startsWith("C");
     }
 
+    public static boolean isConflict(List<?> reply) {
+        return !reply.isEmpty() && text(reply, 0).equals("X");
+    }
+
     /** Returns whether a fast script leaves the request to the general script. */
     public static boolean isFallback(List<?> reply) {
         return !reply.isEmpty() && text(reply, 0).equals("G");
@@ -263,7 +267,7 @@ public final class Replies {
         return new Page(version(page, 0), entries, number(page, 1) == 1);
     }
 
-    private static Entry entry(String key, List<?> list, int at) {
+    static Entry entry(String key, List<?> list, int at) {
         String lease = KeyEncoding.decode(bytes(list, at + 2));
         return new Entry(key, Payload.ofBytes(bytes(list, at + 1)), version(list, at), lease.isEmpty() ? null : lease);
     }

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.script;
 
+import io.distsync.backend.Turns;
 import io.distsync.backend.support.MalformedDataException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +30,7 @@ public final class Scripts {
         PUT,
         QUEUE,
         APPEND,
+        TURN,
         READ,
         PAGE,
         HISTORY,
@@ -73,12 +75,17 @@ public final class Scripts {
             Kind.PUT,
             Kind.QUEUE,
             Kind.APPEND,
+            Kind.TURN,
             Kind.PAGE,
             Kind.RENEW,
             Kind.DUE,
             Kind.OUTBOX,
             Kind.SCAN,
             Kind.RAISE);
+
+    /** The scripts that run inside {@code handover.lua}. */
+    private static final Set<Kind> ENDING_TURNS =
+            EnumSet.of(Kind.COMMIT, Kind.UPDATE, Kind.PUT, Kind.QUEUE, Kind.APPEND);
 
     /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
     private static final String HEX = hexTable();
@@ -99,17 +106,22 @@ public final class Scripts {
     public Scripts(
             String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
         String otherMode = broadcast ? " -- @channel" : " -- @broadcast";
-        String sections = load("common.lua");
-        UnaryOperator<String> prepare = resource -> withoutLines(expandIncludes(load(resource), sections), otherMode)
+        String sections = load("common.lua") + load("places.lua");
+        UnaryOperator<String> prepare = source -> withoutLines(expandIncludes(source, sections), otherMode)
                 .replace("@prefix@", prefix)
                 .replace("@channel@", channel)
                 .replace("@hex@", HEX)
+                .replace("@lifetime@", Long.toString(Turns.PLACE_LIFETIME.toMillis()))
                 .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")
                 .replace("@followed@", sharded ? "SHARDNUMSUB" : "NUMSUB");
-        String prelude = prepare.apply("topic.lua");
+        String prelude = prepare.apply(load("topic.lua"));
+        String frame = load("handover.lua");
         for (Kind kind : Kind.values()) {
-            String body = prepare.apply(kind.resource());
-            texts.put(kind, rewriteScripts.apply(STAND_ALONE.contains(kind) ? body : prelude + body));
+            String text = (STAND_ALONE.contains(kind) ? "" : prelude) + prepare.apply(load(kind.resource()));
+            if (ENDING_TURNS.contains(kind)) {
+                text = prepare.apply(frame.replace("@script@", kind.resource())).replace("@body@", text);
+            }
+            texts.put(kind, rewriteScripts.apply(text));
         }
     }
 
@@ -152,7 +164,7 @@ public final class Scripts {
         String heading = "-- @section " + name + "\n";
         int start = sections.indexOf(heading);
         if (start < 0) {
-            throw new IllegalStateException("common.lua has no section '" + name + "'");
+            throw new IllegalStateException("the scripts have no section '" + name + "'");
         }
         return sections.substring(start + heading.length(), sections.indexOf("\n-- @end", start));
     }
