@@ -2,6 +2,7 @@ package io.distsync.backend;
 
 import io.distsync.version.Version;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,16 @@ public interface BackendTransaction {
      * Readers do not wait.
      */
     void lock(Collection<String> topics);
+
+    /**
+     * Locks the head of a topic in order to change the selected entries. A store with {@link Turns} may first let the places of
+     * these entries have their turn, for at most a second.
+     *
+     * @since 0.3.0
+     */
+    default void lock(String topic, Selection selection) {
+        lock(List.of(topic));
+    }
 
     /** Reads entries, including the earlier writes of this transaction. A read locks nothing. */
     Page read(String topic, Selection selection);

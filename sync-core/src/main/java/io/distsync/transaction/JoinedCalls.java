@@ -221,7 +221,10 @@ final class JoinedCalls {
             requireActive();
             if (needsLock) {
                 long before = nanos();
-                lock(List.of(topic));
+                acquiring(List.of(Lock.head(topic)), () -> {
+                    store.lock(topic, selection);
+                    return topic;
+                });
                 waitedNanos = nanos() - before;
                 needsLock = false;
             }

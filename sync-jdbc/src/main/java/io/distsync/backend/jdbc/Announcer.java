@@ -47,13 +47,19 @@ final class Announcer {
         announceToOthers(topic, head);
     }
 
-    /** Announces the result of a commit of this node. The followers on this node receive its changes directly. */
-    void announce(String topic, Commit commit, CommitResult result) {
+    /**
+     * Announces the result of a commit of this node. The followers on this node receive its changes directly.
+     *
+     * @param sent whether the call itself has sent the head to the other nodes
+     */
+    void announce(String topic, Commit commit, CommitResult result, boolean sent) {
         if (result instanceof CommitResult.Committed committed) {
             List<Change> changes =
                     LogRecord.changes(committed.outcomes(), commit.options().logPayloads());
             if (!changes.isEmpty()) {
-                announceToOthers(topic, committed.head());
+                if (!sent) {
+                    announceToOthers(topic, committed.head());
+                }
                 feeds.ifFollowed(topic, feed -> feed.onCommit(changes));
             }
             if (committed.selected().head().isNewerThan(committed.head())) { // the selection has expired entries

@@ -42,6 +42,7 @@ final class Database {
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Dialect dialect;
+    private volatile int layout;
     private volatile boolean closed;
 
     Database(DataSource dataSource, JdbcSettings settings) {
@@ -53,6 +54,19 @@ final class Database {
     @Nullable
     Dialect dialect() {
         return dialect;
+    }
+
+    /** Returns the layout that the latest connection or heartbeat has found, or 0 before the first one. */
+    int layout() {
+        return layout;
+    }
+
+    void setLayout(int found) {
+        layout = found;
+    }
+
+    boolean hasCurrentLayout() {
+        return layout >= PostgresSchema.LAYOUT;
     }
 
     /**
@@ -75,6 +89,7 @@ final class Database {
             // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
             Dialect opened = Dialect.open(connection, known == null ? settings : settings.boundTo(known.schema()));
             setTimeout(connection, timeout);
+            layout = opened.layout();
             dialect = opened;
             return new Session(connection, opened);
         } catch (SQLException e) {

@@ -31,11 +31,13 @@ interface Dialect {
      * @param joined whether the call runs in a transaction of the application
      * @param timeout in a joined transaction, the time for which the client may stay idle while it holds a lock;
      *     otherwise the time to wait for a lock
+     * @param awaitedTopics the topics whose present places go first, for at most a second; needs layout 2
+     * @param awaitedKeys the keys whose places count, or an empty list for all keys
      */
-    record Locking(boolean joined, Duration timeout) {
+    record Locking(boolean joined, Duration timeout, List<String> awaitedTopics, List<String> awaitedKeys) {
 
         static Locking waitingFor(Duration timeout) {
-            return new Locking(false, timeout);
+            return new Locking(false, timeout, List.of(), List.of());
         }
     }
 
@@ -61,7 +63,7 @@ interface Dialect {
      * @param incarnation a number that changes whenever the store may have lost commits
      * @param heads the heads of the requested topics that exist
      */
-    record Pulse(long incarnation, boolean needsSweep, Map<String, Version> heads) {}
+    record Pulse(int layout, long incarnation, boolean needsSweep, Map<String, Version> heads) {}
 
     /**
      * The result of a sweep.
@@ -136,6 +138,15 @@ interface Dialect {
 
     /** Returns the operations on the table of cache invalidations. */
     EvictionTable evictions();
+
+    /** Returns the operations on the queues of turns. */
+    PlaceTable places();
+
+    /** Returns the layout that the tables had when the connection was opened. */
+    int layout();
+
+    /** Brings the tables to the layout of this release if they have an earlier one, and returns their layout. Waits only briefly for locks. */
+    int migrate(Connection connection) throws SQLException;
 
     /** Returns the operations for the inventory, backups and restores. */
     AdminStatements admin();

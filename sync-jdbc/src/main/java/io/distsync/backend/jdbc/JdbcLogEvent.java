@@ -16,6 +16,12 @@ enum JdbcLogEvent implements DocumentedLogEvent {
             Level.INFO,
             "the database was restarted, promoted or restored; the next commit to each topic opens a new epoch"),
     SCHEMA_CREATED("sync.jdbc.schema_created", Level.INFO, "this node has created the tables and functions"),
+    SCHEMA_MIGRATED(
+            "sync.jdbc.schema_migrated", Level.INFO, "this node has brought the tables to the layout of its release"),
+    MIGRATION_NEEDED(
+            "sync.jdbc.migration_needed",
+            Level.WARN,
+            "the node works without turns until the named script has run; logged once"),
     POLLING(
             "sync.jdbc.polling",
             Level.INFO,

@@ -13,6 +13,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.Turns;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.BackendUnavailableException;
@@ -68,6 +69,8 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Feeds feeds = new Feeds();
     private final Announcer announcer;
     private final Outbox outbox;
+    private final JdbcTurns turns;
+    private final Migration migration;
     private final Monitor monitor;
     private final BackgroundReads backgroundReads;
 
@@ -89,7 +92,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
         Sweeper sweeper =
                 new Sweeper(workers, announcer, outbox, settings.heartbeat().multipliedBy(3), this::expireAndRead);
-        this.monitor = new Monitor(database, watchdog, settings, pools, feeds, announcer, sweeper);
+        this.turns = new JdbcTurns(database, settings, workers, scheduler);
+        this.migration = new Migration(database, workers, settings);
+        this.monitor = new Monitor(database, watchdog, settings, pools, feeds, announcer, sweeper, turns, migration);
     }
 
     /**
@@ -102,7 +107,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     }
 
     /**
-     * Waits until the backend has connected, and has created or checked its tables. The backend also connects by itself,
+     * Waits until the backend has connected, and has created, migrated or checked its tables. The backend also connects by itself,
      * so this method only reveals a problem early.
      *
      * @throws JdbcSetupException if the database or its schema is unsuitable
@@ -112,6 +117,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     public void connect() {
         try {
             dialect(true);
+            migration.runIfDue().join();
         } finally {
             if (settings.sweeps()) {
                 monitor.start();
@@ -128,7 +134,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     public BackendTransaction join(Connection connection) {
         Dialect dialect = dialect(false);
         joinable.check(requireNonNull(connection, "connection"), dialect);
-        return new JoinedTransaction(connection, dialect, settings, announcer);
+        return new JoinedTransaction(connection, dialect, settings, announcer, database.hasCurrentLayout());
     }
 
     /**
@@ -161,6 +167,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     public BackendInfo info() {
         Map<String, String> details = new HashMap<>(monitor.details());
+        details.putAll(migration.details());
         details.put(BackendInfo.EVENT_CAPACITY, BackendInfo.UNLIMITED);
         return new BackendInfo("jdbc", true, settings.maxPayloadBytes(), monitor.unreachableSince(), details);
     }
@@ -168,6 +175,16 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     public Optional<StoreAdmin> admin() {
         return checked(new JdbcAdmin(settings, workers, backgroundReads, writer));
+    }
+
+    /**
+     * Returns the turns, which are absent while the tables have layout 1.
+     *
+     * @since 0.3.0
+     */
+    @Override
+    public Optional<Turns> turns() {
+        return database.layout() == 1 ? Optional.empty() : Optional.of(turns);
     }
 
     @Override
@@ -207,13 +224,14 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
     private CompletableFuture<CommitResult> commitTo(String stored, Commit commit) {
         String action = "the commit to topic '" + commit.topic() + "'";
+        boolean handsOver = turns.endsTurn(commit);
         return writer.submit(
                         stored,
                         action,
                         Workers.Effect.WRITE,
-                        (dialect, connection, locking) -> dialect.commit(connection, stored, commit, locking))
+                        handsOver ? turns.handOver(stored, commit) : turns.commit(stored, commit))
                 .thenApply(result -> {
-                    announcer.announce(stored, commit, result);
+                    announcer.announce(stored, commit, result, handsOver);
                     return result;
                 });
     }
@@ -325,8 +343,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         }
 
         /**
-         * Sets whether the first connection creates missing tables and functions, which is the default. Otherwise, run
-         * the script {@code io/distsync/backend/jdbc/postgresql/V1__distsync.sql} from the jar.
+         * Sets whether the backend creates missing tables and functions and migrates those of an earlier release, which is the
+         * default. Otherwise, run {@code V1__distsync.sql} and then {@code distsync-layout-2.sql}. The jar has both scripts in
+         * {@code io/distsync/backend/jdbc/postgresql}.
          */
         public Builder createSchema(boolean value) {
             createSchema = value;

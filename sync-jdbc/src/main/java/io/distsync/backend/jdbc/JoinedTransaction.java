@@ -15,8 +15,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the calls of a backend on a connection of the application, without ending its transaction. */
@@ -26,27 +28,40 @@ final class JoinedTransaction implements BackendTransaction {
     private final Dialect dialect;
     private final JdbcSettings settings;
     private final Announcer announcer;
-    private final Dialect.Locking locking;
+    private final boolean hasTurns;
 
     /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
     private final Map<String, Version> heads = new HashMap<>();
 
+    /** The topics whose head or fence this transaction may hold. Their places could be waiting for it. */
+    private final Set<String> locked = new HashSet<>();
+
     private long lastReplyNanos = System.nanoTime();
 
-    JoinedTransaction(Connection connection, Dialect dialect, JdbcSettings settings, Announcer announcer) {
+    JoinedTransaction(
+            Connection connection, Dialect dialect, JdbcSettings settings, Announcer announcer, boolean hasTurns) {
         this.connection = connection;
         this.dialect = dialect;
         this.settings = settings;
         this.announcer = announcer;
-        this.locking = new Dialect.Locking(true, settings.transactionIdleTimeout());
+        this.hasTurns = hasTurns;
     }
 
     @Override
     public void lock(Collection<String> topics) {
+        lockHeads(topics, List.of());
+    }
+
+    @Override
+    public void lock(String topic, Selection selection) {
+        lockHeads(List.of(topic), keysOf(selection));
+    }
+
+    private void lockHeads(Collection<String> topics, List<String> keys) {
         List<String> sorted =
                 topics.stream().map(this::stored).distinct().sorted().toList();
         run("locking the topics " + topics, () -> {
-            dialect.lock(connection, sorted, locking);
+            dialect.lock(connection, sorted, locking(sorted, keys));
             return true;
         });
     }
@@ -58,7 +73,8 @@ final class JoinedTransaction implements BackendTransaction {
         return run("the read of topic '" + topic + "'", () -> {
             Page page = dialect.read(connection, stored, selection, true).page();
             if (page == null) {
-                page = dialect.expireAndRead(connection, stored, selection, locking);
+                page = dialect.expireAndRead(
+                        connection, stored, selection, locking(List.of(stored), keysOf(selection)));
                 heads.put(stored, page.head());
             }
             return page;
@@ -74,7 +90,7 @@ final class JoinedTransaction implements BackendTransaction {
         }
         CommitResult result = run(
                 "the commit to topic '" + commit.topic() + "'",
-                () -> dialect.commit(connection, stored, commit, locking));
+                () -> dialect.commit(connection, stored, commit, locking(List.of(stored), commit.keys())));
         heads.put(stored, result.head());
         return result;
     }
@@ -86,7 +102,7 @@ final class JoinedTransaction implements BackendTransaction {
         requireNonNull(token, "token");
         Version recorded = run(
                 "the fence of topic '" + topic + "'",
-                () -> dialect.raiseFence(connection, stored, name, token, locking));
+                () -> dialect.raiseFence(connection, stored, name, token, locking(List.of(stored), List.of())));
         return recorded.isNewerThan(token) ? recorded : null;
     }
 
@@ -94,6 +110,19 @@ final class JoinedTransaction implements BackendTransaction {
     public void afterCommit() {
         heads.forEach(announcer::announce);
         heads.clear();
+    }
+
+    /** Before its first lock in a topic, the transaction gives way to the nodes that are waiting for their turn. */
+    private Dialect.Locking locking(List<String> topics, Collection<String> keys) {
+        List<String> awaited = topics.stream()
+                .filter(topic -> hasTurns && !locked.contains(topic))
+                .toList();
+        locked.addAll(awaited);
+        return new Dialect.Locking(true, settings.transactionIdleTimeout(), awaited, List.copyOf(keys));
+    }
+
+    private static List<String> keysOf(Selection selection) {
+        return selection instanceof Selection.Keys selected ? selected.keys() : List.of();
     }
 
     private String stored(String topic) {
@@ -121,12 +150,13 @@ final class JoinedTransaction implements BackendTransaction {
         String state = String.valueOf(error.getSQLState());
         boolean certain = state.equals("25P03");
         if (certain
-                || (state.startsWith("08") && pauseNanos >= locking.timeout().toNanos())) {
+                || (state.startsWith("08")
+                        && pauseNanos >= settings.transactionIdleTimeout().toNanos())) {
             return new BackendUnavailableException(
                     action + " failed: the session has ended, " + (certain ? "" : "probably ")
                             + "because the transaction was idle for too long; the limit is"
                             + " sync.jdbc.transaction-idle-timeout ("
-                            + locking.timeout().toMillis()
+                            + settings.transactionIdleTimeout().toMillis()
                             + " ms), unless the session has its own idle_in_transaction_session_timeout",
                     error);
         }

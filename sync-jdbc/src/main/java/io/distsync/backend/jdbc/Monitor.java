@@ -41,6 +41,8 @@ final class Monitor {
     private final Feeds feeds;
     private final Announcer announcer;
     private final Sweeper sweeper;
+    private final JdbcTurns turns;
+    private final Migration migration;
     private final Thread thread = new Thread(this::run, "distsync-jdbc-monitor");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final String probeChannel = "distsync_probe_" + UUID.randomUUID();
@@ -61,7 +63,9 @@ final class Monitor {
             List<Workers> pools,
             Feeds feeds,
             Announcer announcer,
-            Sweeper sweeper) {
+            Sweeper sweeper,
+            JdbcTurns turns,
+            Migration migration) {
         this.database = database;
         this.watchdog = watchdog;
         this.settings = settings;
@@ -69,6 +73,8 @@ final class Monitor {
         this.feeds = feeds;
         this.announcer = announcer;
         this.sweeper = sweeper;
+        this.turns = turns;
+        this.migration = migration;
         thread.setDaemon(true);
     }
 
@@ -177,7 +183,9 @@ final class Monitor {
     private void receiveFor(Duration time, Dialect dialect, Connection current) throws SQLException {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0 && !isClosed(); left = end - System.nanoTime()) {
-            dialect.receive(current, Duration.ofNanos(left)).forEach(announcer::onReceived);
+            List<String> lines = dialect.receive(current, Duration.ofNanos(left));
+            lines.forEach(turns::onReceived);
+            lines.forEach(announcer::onReceived);
         }
     }
 
@@ -203,6 +211,8 @@ final class Monitor {
             }
         }
         incarnation = pulse.incarnation();
+        migration.onLayout(pulse.layout());
+        turns.setListening(listening);
         for (String topic : topics) {
             feeds.ifFollowed(topic, feed -> feed.onPolled(pulse.heads().getOrDefault(topic, Version.ABSENT)));
         }
@@ -235,6 +245,7 @@ final class Monitor {
     private void onFailure(Throwable failure) {
         String reason =
                 failure instanceof SQLException error ? Database.reason(error) : String.valueOf(failure.getMessage());
+        turns.setListening(false);
         Map<String, String> facts = new HashMap<>(details);
         facts.put("problem", reason);
         details = Map.copyOf(facts);

@@ -8,7 +8,6 @@ import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
-import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -31,7 +30,6 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLWarning;
-import org.postgresql.util.ServerErrorMessage;
 
 /** Calls the functions of {@code postgresql/V1__distsync.sql}. */
 final class PostgresDialect implements Dialect {
@@ -54,6 +52,8 @@ final class PostgresDialect implements Dialect {
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
 
+    private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
+
     private static final String READ_CLOCK = "SELECT (date_part('epoch', clock_timestamp()) * 1000000)::bigint";
 
     interface Binder {
@@ -65,12 +65,13 @@ final class PostgresDialect implements Dialect {
     }
 
     private final String schema;
+    private final int layout;
     private final boolean readsCommitted;
     private final boolean pooled;
     private final String read;
     private final String expireAndRead;
-    private final String commit;
-    private final String update;
+    private final PostgresCommit commit;
+    private final PlaceTable places;
     private final String history;
     private final String renew;
     private final String lock;
@@ -84,14 +85,15 @@ final class PostgresDialect implements Dialect {
      * @param readsCommitted whether {@code READ COMMITTED} is the default isolation level
      * @param pooled whether the connections lead to a {@linkplain PostgresPooler pooler}
      */
-    PostgresDialect(String schema, boolean readsCommitted, boolean pooled) {
+    PostgresDialect(String schema, int layout, boolean readsCommitted, boolean pooled) {
         this.pooled = pooled;
         this.schema = schema;
+        this.layout = layout;
         this.readsCommitted = readsCommitted;
         this.read = callOf("sync_read", 5);
         this.expireAndRead = callOf("sync_expire_and_read", 7);
-        this.commit = callOf("sync_commit", 28);
-        this.update = callOf("sync_commit_update", 17);
+        this.commit = new PostgresCommit(this, call -> call);
+        this.places = new PostgresPlaces(this);
         this.history = callOf("sync_history", 4);
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
@@ -121,7 +123,7 @@ final class PostgresDialect implements Dialect {
         return call(
                 connection,
                 expireAndRead,
-                locking.joined(),
+                locking,
                 arguments -> arguments.text(topic).selection(selection).locking(locking),
                 rows -> requireNonNull(PostgresReplies.read(rows, selection).page()));
     }
@@ -129,26 +131,7 @@ final class PostgresDialect implements Dialect {
     @Override
     public CommitResult commit(Connection connection, String topic, Commit request, Locking locking)
             throws SQLException {
-        List<LogRecord.Step> steps = LogRecord.steps(request);
-        boolean fast = !locking.joined() && PostgresArguments.isUpdate(request);
-        try {
-            return call(
-                    connection,
-                    fast ? update : commit,
-                    locking.joined(),
-                    fast
-                            ? arguments -> arguments.text(topic).update(request).millis(locking.timeout())
-                            : arguments ->
-                                    arguments.text(topic).commit(request, steps).locking(locking),
-                    rows -> PostgresReplies.commit(rows, request, steps));
-        } catch (PSQLException e) {
-            ServerErrorMessage error = e.getServerErrorMessage();
-            String rejection = error == null ? null : PostgresReplies.rejection(error, request, steps);
-            if (rejection != null) {
-                throw new RejectedException(rejection, e);
-            }
-            throw e;
-        }
+        return commit.send(connection, topic, request, locking, arguments -> {}).result();
     }
 
     @Override
@@ -186,7 +169,12 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public void lock(Connection connection, List<String> topics, Locking locking) throws SQLException {
-        call(connection, lock, true, arguments -> arguments.texts(topics).millis(locking.timeout()), ResultSet::next);
+        call(
+                connection,
+                lock,
+                locking,
+                arguments -> arguments.texts(topics).millis(locking.timeout()),
+                ResultSet::next);
     }
 
     @Override
@@ -195,7 +183,7 @@ final class PostgresDialect implements Dialect {
         return call(
                 connection,
                 raiseFence,
-                true,
+                locking,
                 arguments -> arguments
                         .text(topic)
                         .bytes(StoredText.encode(name))
@@ -237,6 +225,21 @@ final class PostgresDialect implements Dialect {
     @Override
     public EvictionTable evictions() {
         return new PostgresEvictions(this, schema);
+    }
+
+    @Override
+    public PlaceTable places() {
+        return places;
+    }
+
+    @Override
+    public int layout() {
+        return layout;
+    }
+
+    @Override
+    public int migrate(Connection connection) throws SQLException {
+        return PostgresSchema.migrate(connection, schema);
     }
 
     @Override
@@ -344,14 +347,26 @@ final class PostgresDialect implements Dialect {
                 : ErrorKind.TRANSIENT;
     }
 
+    /** Calls a function after the awaited places. The server evaluates a condition without columns before the call. */
+    <R> R call(Connection connection, String call, Locking locking, Binder binder, Reader<R> reader)
+            throws SQLException {
+        if (locking.awaitedTopics().isEmpty()) {
+            return call(connection, call, locking.joined(), binder, reader);
+        }
+        Binder withPlaces = arguments -> {
+            binder.bind(arguments);
+            arguments.texts(locking.awaitedTopics()).byteArrays(StoredText.encode(locking.awaitedKeys()));
+        };
+        return call(connection, call + " WHERE (" + callOf("sync_await_places", 2) + ")", true, withPlaces, reader);
+    }
+
     /**
      * Calls a function. At a higher isolation level than {@code READ COMMITTED}, a call that waits for a head would fail.
      * The level is set for each transaction, because behind a pooler a setting of the session would reach the application.
      */
     <R> R call(Connection connection, String call, boolean joined, Binder binder, Reader<R> reader)
             throws SQLException {
-        boolean begins = !joined && !readsCommitted;
-        String sql = begins ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + call + "; COMMIT" : call;
+        String sql = joined || readsCommitted || call.startsWith(BEGIN) ? call : inTransactions(call);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             if (pooled && joined) {
                 PostgresPooler.keepUnnamed(statement);
@@ -363,11 +378,16 @@ final class PostgresDialect implements Dialect {
             requireReplicated(statement.getWarnings());
             return reader.read(statement.getResultSet());
         } catch (SQLException e) {
-            if (begins) {
+            if (sql.startsWith(BEGIN)) {
                 rollBack(connection, e);
             }
             throw e;
         }
+    }
+
+    /** Returns statements that run each call in a transaction of its own. The first call gives the reply. */
+    static String inTransactions(String... calls) {
+        return BEGIN + String.join("; COMMIT AND CHAIN; ", calls) + "; COMMIT";
     }
 
     /** If the wait for a synchronous standby is cancelled, the server only warns, although a failover can lose the commit. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.ServerErrorMessage;
@@ -75,7 +76,8 @@ final class PostgresReplies {
         return new Dialect.Read(selected.overdue ? null : selected.toPage(selection), selected.reportUse);
     }
 
-    static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps) throws SQLException {
+    static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps, Consumer<String> contended)
+            throws SQLException {
         Selected selected = new Selected();
         List<CommitResult.FailedCheck> failed = new ArrayList<>();
         List<@Nullable Change> outcomes = List.of();
@@ -87,6 +89,7 @@ final class PostgresReplies {
                     return new CommitResult.TooOld(version(rows));
                 }
                 case "failed" -> failed.add(failedCheck(rows, commit.checks().get(rows.getInt("index"))));
+                case "contended" -> contended.accept(StoredText.decode(rows.getBytes("key")));
                 case "conflict" -> head = version(rows);
                 case "committed" -> {
                     head = version(rows);
@@ -152,7 +155,8 @@ final class PostgresReplies {
                 heads.put(names[i], new Version(numbers[i][0], numbers[i][1], numbers[i][2]));
             }
         }
-        return new Dialect.Pulse(row.getLong("incarnation"), row.getBoolean("needs_sweep"), heads);
+        return new Dialect.Pulse(
+                row.getInt("layout"), row.getLong("incarnation"), row.getBoolean("needs_sweep"), heads);
     }
 
     static Dialect.Sweep sweep(ResultSet rows) throws SQLException {

@@ -2,34 +2,29 @@ package io.distsync.backend.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds, creates and checks the tables and functions in PostgreSQL. */
+/** Finds, creates, migrates and checks the tables and functions in PostgreSQL. */
 final class PostgresSchema {
 
     static final int OLDEST_SERVER = 14;
-    static final int LAYOUT = 1;
+    static final int LAYOUT = 2;
 
     private static final Logger log = LoggerFactory.getLogger(PostgresSchema.class);
 
-    private static final String SCRIPT = "postgresql/V1__distsync.sql";
-    private static final String SCRIPT_LOCATION = "classpath:io/distsync/backend/jdbc/" + SCRIPT;
+    private static final String SCRIPTS =
+            PostgresScript.LAYOUT_1.location() + " and " + PostgresScript.LAYOUT_2.location();
+
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-    /** The key of the advisory lock that serializes the creation. It is "distsync" in ASCII. */
+    /** The key of the advisory lock that serializes the scripts. It is "distsync" in ASCII. */
     private static final long CREATION_LOCK = 0x6469737473796E63L;
 
     /** Selects the given schema, or else the first schema of the search path that has the tables. */
@@ -49,19 +44,20 @@ final class PostgresSchema {
             SELECT string_agg(lacking, ', ') FROM pg_catalog.pg_namespace n, LATERAL (
                 SELECT privilege || ' on ' || relname
                 FROM pg_catalog.pg_class, unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) privilege
-                WHERE relnamespace = n.oid AND NOT has_table_privilege(oid, privilege) AND relname IN (
-                    'sync_store', 'sync_grace', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence', 'sync_eviction')
+                WHERE relnamespace = n.oid AND NOT has_table_privilege(oid, privilege) AND relname IN (TABLES)
                 UNION ALL
                 SELECT 'EXECUTE on ' || proname FROM pg_catalog.pg_proc
                 WHERE pronamespace = n.oid AND proname LIKE 'sync!_%' ESCAPE '!' AND proname::text = ANY (ARRAY[FUNCTIONS])
                     AND NOT has_function_privilege(oid, 'EXECUTE')) missing (lacking)
-            WHERE n.nspname = ?::text""".replace("FUNCTIONS", functionNames());
+            WHERE n.nspname = ?::text""".replace("FUNCTIONS", PostgresScript.namesOf("FUNCTION"))
+            .replace("TABLES", PostgresScript.namesOf("TABLE"));
 
     /** A function keeps its search path when its schema is renamed or copied, and would then use other tables. */
     private static final String USES_OWN_TABLES = """
-            SELECT count(*) FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
-            WHERE n.nspname = ?::text AND p.proname = 'sync_commit'
-                AND 'search_path=' || quote_ident(n.nspname) || ', pg_temp' = ANY (p.proconfig)""";
+            SELECT (bool_or(p.proname = 'sync_commit')
+                AND bool_and('search_path=' || quote_ident(n.nspname) || ', pg_temp' = ANY (p.proconfig)))::text
+            FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
+            WHERE n.nspname = ?::text AND p.proname IN ('sync_commit', 'sync_use_turn') AND p.proconfig IS NOT NULL""";
 
     private PostgresSchema() {}
 
@@ -75,21 +71,24 @@ final class PostgresSchema {
         if (schema == null) {
             schema = create(connection, settings);
         }
-        check(connection, schema);
+        int layout = check(connection, schema);
         if (!pooled) { // a client that stops reading a large reply would hold its locks for ever
             queryText(connection, "SELECT set_config('tcp_user_timeout', '10s', false)");
         }
         return new PostgresDialect(
-                schema, "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")), pooled);
+                schema,
+                layout,
+                "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")),
+                pooled);
     }
 
     /** Throws if this release cannot use a store with these layouts. */
     static void checkLayout(String schema, int layout, int oldestLayout) {
-        if (layout < LAYOUT || oldestLayout > LAYOUT) {
+        if (layout < 1 || oldestLayout > LAYOUT) {
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.UNKNOWN_LAYOUT,
                     "the distsync tables in schema " + quote(schema) + " have layout " + layout
-                            + ", but this release supports layout " + LAYOUT);
+                            + ", but this release supports the layouts 1 to " + LAYOUT);
         }
     }
 
@@ -116,7 +115,7 @@ final class PostgresSchema {
         String missing = "schema " + quote(schema) + " has no distsync tables";
         if (!settings.createSchema()) {
             throw new JdbcSetupException(
-                    JdbcSetupException.Problem.MISSING_SCHEMA, missing + "; create them with " + SCRIPT_LOCATION);
+                    JdbcSetupException.Problem.MISSING_SCHEMA, missing + "; create them with " + SCRIPTS);
         }
         try (Statement statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
@@ -129,7 +128,9 @@ final class PostgresSchema {
                     statement.execute("CREATE SCHEMA " + quote(schema));
                 }
                 statement.execute("SET LOCAL search_path = " + quote(schema));
-                statement.execute(script());
+                for (PostgresScript script : PostgresScript.values()) {
+                    statement.execute(script.text());
+                }
             }
             statement.execute("COMMIT");
             if (absent) {
@@ -142,21 +143,47 @@ final class PostgresSchema {
             if (String.valueOf(e.getSQLState()).startsWith("42") || "3F000".equals(e.getSQLState())) {
                 throw new JdbcSetupException(
                         JdbcSetupException.Problem.MISSING_SCHEMA,
-                        missing + ", and creating them failed: " + Database.reason(e) + "; create them with "
-                                + SCRIPT_LOCATION,
+                        missing + ", and creating them failed: " + Database.reason(e) + "; create them with " + SCRIPTS,
                         e);
             }
             throw e;
         }
     }
 
-    private static void check(Connection connection, String schema) throws SQLException {
+    /** Implements {@link Dialect#migrate}. */
+    static int migrate(Connection connection, String schema) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            // Calls queue behind a statement that waits for a table, and a paused node would keep its locks.
+            statement.execute("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = 500;"
+                    + " SET LOCAL idle_in_transaction_session_timeout = 5000; SET LOCAL search_path = " + quote(schema)
+                    + "; SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")");
+            int layout = Integer.parseInt(
+                    requireNonNull(queryText(connection, "SELECT coalesce(max(layout), 0) FROM sync_store")));
+            if (layout >= LAYOUT) {
+                statement.execute("COMMIT");
+                return layout;
+            }
+            statement.execute(PostgresScript.LAYOUT_2.text() + "COMMIT");
+            JdbcLogEvent.SCHEMA_MIGRATED
+                    .on(log)
+                    .log("Migrated the distsync tables in schema {} to layout {}", quote(schema), LAYOUT);
+            return LAYOUT;
+        } catch (SQLException e) {
+            PostgresDialect.rollBack(connection, e);
+            throw e;
+        }
+    }
+
+    /** Returns the layout if this node can use the schema. */
+    private static int check(Connection connection, String schema) throws SQLException {
         String lacking = queryText(connection, MISSING_PRIVILEGES, schema);
         if (lacking != null) {
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.MISSING_PRIVILEGE,
                     "the database user lacks privileges in schema " + quote(schema) + ": " + lacking);
         }
+        int layout;
         try (Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery("SELECT layout, oldest_layout FROM " + quote(schema) + ".sync_store")) {
@@ -166,7 +193,8 @@ final class PostgresSchema {
                                 + "emptied on purpose, call sync_initialize()",
                         "55000");
             }
-            checkLayout(schema, row.getInt(1), row.getInt(2));
+            layout = row.getInt(1);
+            checkLayout(schema, layout, row.getInt(2));
         } catch (SQLException e) {
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw new JdbcSetupException(
@@ -176,13 +204,14 @@ final class PostgresSchema {
             }
             throw e;
         }
-        if ("0".equals(queryText(connection, USES_OWN_TABLES, schema))) {
+        if (!"true".equals(queryText(connection, USES_OWN_TABLES, schema))) {
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.UNKNOWN_LAYOUT,
                     "the distsync functions in schema " + quote(schema) + " are missing or belong to another schema; "
-                            + "after renaming or copying a schema, run the last DO block of " + SCRIPT_LOCATION
-                            + " in it");
+                            + "after renaming or copying a schema, run the last DO block of "
+                            + (layout < LAYOUT ? PostgresScript.LAYOUT_1.location() : "both " + SCRIPTS) + " in it");
         }
+        return layout;
     }
 
     private static @Nullable String queryText(Connection connection, String sql) throws SQLException {
@@ -202,23 +231,6 @@ final class PostgresSchema {
     private static @Nullable String firstValue(PreparedStatement statement) throws SQLException {
         try (ResultSet rows = statement.executeQuery()) {
             return rows.next() ? rows.getString(1) : null;
-        }
-    }
-
-    /** Returns the names of the script's functions as SQL literals. The application may have others with the same prefix. */
-    private static String functionNames() {
-        return Pattern.compile("CREATE FUNCTION (\\w+)")
-                .matcher(script())
-                .results()
-                .map(function -> "'" + function.group(1) + "'")
-                .collect(Collectors.joining(", "));
-    }
-
-    static String script() {
-        try (InputStream script = requireNonNull(PostgresSchema.class.getResourceAsStream(SCRIPT), SCRIPT)) {
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -28,6 +28,15 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
     }
 
     @Override
+    public void lock(String topic, Selection selection) {
+        beforeHead();
+        call(() -> {
+            store.lock(topic, selection);
+            return topic;
+        });
+    }
+
+    @Override
     public Page read(String topic, Selection selection) {
         return call(() -> store.read(topic, selection));
     }

@@ -54,13 +54,14 @@ public final class JdbcFixture implements BackendFixture {
         this.schema = schema;
         this.admin = connect();
         if (holds("to_regclass('clock') IS NULL")) {
-            execute("CREATE SCHEMA " + schema + ";" + PostgresSchema.script() + ";"
+            execute("CREATE SCHEMA " + schema + ";" + PostgresScript.LAYOUT_1.text() + PostgresScript.LAYOUT_2.text()
+                    + ";"
                     + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
                     + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM " + schema
                     + ".clock'");
         } else {
             execute(forEachTable("DELETE FROM %s WHERE topic <> '';") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
-                    + "UPDATE sync_topic SET next_epoch = 0;"
+                    + "DELETE FROM sync_place; UPDATE sync_topic SET next_epoch = 0;"
                     + "UPDATE sync_store SET dropped_epoch = 0, incarnation = sync_incarnation()");
         }
     }

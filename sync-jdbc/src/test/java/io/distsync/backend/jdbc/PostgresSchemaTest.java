@@ -24,7 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 class PostgresSchemaTest {
 
     private static final Topic<Long> COUNT = Topic.of("count", Long.class).withInitial(() -> 0L);
-    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 3, oldest_layout = 2";
+    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 3, oldest_layout = 3";
 
     private final PostgresServer server = PostgresServer.shared();
     private final String database = server.createDatabase();
@@ -53,7 +53,7 @@ class PostgresSchemaTest {
     @DisplayName("S18: a node refuses a layout that it does not know, and accepts a compatible one")
     void unknownLayoutIsRefusedAtTheStart() {
         increment(builder());
-        server.execute(database, "UPDATE sync_store SET layout = 2");
+        server.execute(database, "UPDATE sync_store SET layout = 3");
         assertThat(increment(builder())).isEqualTo(2);
 
         server.execute(database, NEWER_LAYOUT);
@@ -99,12 +99,15 @@ class PostgresSchemaTest {
     void renamedSchemaIsRefusedUntilItsFunctionsAreRebound() {
         increment(builder().schema("before"));
         server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
-        assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
+        for (PostgresScript layout : PostgresScript.values()) {
+            assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
 
-        String script = PostgresSchema.script();
-        int block = script.lastIndexOf("DO $$");
-        server.execute(
-                database, "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
+            String script = layout.text();
+            int block = script.lastIndexOf("DO $$");
+            server.execute(
+                    database,
+                    "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
+        }
         assertThat(increment(builder().schema("renamed"))).isEqualTo(2);
     }
 

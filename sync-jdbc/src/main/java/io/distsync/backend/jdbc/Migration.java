@@ -1,0 +1,85 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.error.ServiceClosedException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings the tables to the layout of this release, or reports the script that they need (ADR 0049). Thread-safe. */
+final class Migration {
+
+    private static final Logger log = LoggerFactory.getLogger(Migration.class);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    private final Database database;
+    private final Workers workers;
+
+    // The monitor of this object guards these fields.
+    private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
+    private long nextAttemptNanos = System.nanoTime();
+    private boolean mayRun;
+    private boolean reported;
+
+    Migration(Database database, Workers workers, JdbcSettings settings) {
+        this.database = database;
+        this.workers = workers;
+        this.mayRun = settings.createSchema();
+    }
+
+    /** Acts on the layout that a heartbeat has found. */
+    synchronized void onLayout(int layout) {
+        database.setLayout(layout);
+        var unused = runIfDue();
+        if (layout < PostgresSchema.LAYOUT && !mayRun && attempt.isDone()) {
+            report("");
+        }
+    }
+
+    /** Starts the script if it is needed and allowed. The future completes normally when no attempt is running. */
+    synchronized CompletableFuture<?> runIfDue() {
+        // If an earlier layout returns, a dump is being restored, and the node must not interfere.
+        mayRun &= !database.hasCurrentLayout();
+        if (mayRun && attempt.isDone() && System.nanoTime() - nextAttemptNanos >= 0) {
+            nextAttemptNanos = System.nanoTime() + RETRY_AFTER.toNanos();
+            attempt = workers.submit("the migration", Workers.Effect.NONE, Dialect::migrate)
+                    .thenAccept(database::setLayout)
+                    .exceptionally(failure -> {
+                        onFailure(Lanes.cause(failure));
+                        return null;
+                    });
+        }
+        return attempt;
+    }
+
+    private synchronized void onFailure(Throwable failure) {
+        if (!(failure instanceof ServiceClosedException)) {
+            mayRun &= !database.hasFailedWith(failure, Dialect.ErrorKind.PERMANENT);
+            report(" (" + failure.getMessage() + (mayRun ? "; this node will try again)" : ")"));
+        }
+    }
+
+    private void report(String cause) {
+        if (!reported) {
+            reported = true;
+            JdbcLogEvent.MIGRATION_NEEDED
+                    .on(log)
+                    .log(
+                            "The distsync tables have layout 1, so contending nodes do not take turns; run {} as their owner{}",
+                            PostgresScript.LAYOUT_2.location(),
+                            cause);
+        }
+    }
+
+    /** Returns facts for operators. */
+    Map<String, String> details() {
+        int layout = database.layout();
+        if (layout == 0) {
+            return Map.of();
+        }
+        return layout < PostgresSchema.LAYOUT
+                ? Map.of("layout", String.valueOf(layout), "neededScript", PostgresScript.LAYOUT_2.location())
+                : Map.of("layout", String.valueOf(layout));
+    }
+}

@@ -1,0 +1,44 @@
+package io.distsync.backend.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The scripts that create the layouts, in their order. */
+enum PostgresScript {
+    LAYOUT_1("postgresql/V1__distsync.sql"),
+    LAYOUT_2("postgresql/distsync-layout-2.sql");
+
+    private final String resource;
+
+    PostgresScript(String resource) {
+        this.resource = resource;
+    }
+
+    String location() {
+        return "classpath:io/distsync/backend/jdbc/" + resource;
+    }
+
+    String text() {
+        try (InputStream script = requireNonNull(PostgresScript.class.getResourceAsStream(resource), resource)) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the names of all objects of a kind as SQL literals. The application may have others with the same prefix. */
+    static String namesOf(String kind) {
+        Pattern creation = Pattern.compile("CREATE (?:OR REPLACE |UNLOGGED )?" + kind + " (\\w+)");
+        return Stream.of(values())
+                .flatMap(script -> creation.matcher(script.text()).results())
+                .map(name -> "'" + name.group(1) + "'")
+                .collect(Collectors.joining(", "));
+    }
+}

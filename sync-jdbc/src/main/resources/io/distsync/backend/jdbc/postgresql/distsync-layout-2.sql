@@ -1,0 +1,263 @@
+-- distsync, from layout 1 to layout 2. The script extends the objects of V1__distsync.sql in the current schema.
+--
+-- Run it in one transaction, as the owner of those objects. With Liquibase, set splitStatements to false. With psql, pass
+-- --single-transaction. Nodes may keep running, also those of layout 1, and the script may run more than once. The new
+-- objects receive the owner and the privileges of the existing ones.
+
+DO $$
+BEGIN
+    PERFORM pg_advisory_xact_lock(x'6469737473796E63'::bigint); -- a node that runs a script takes the same lock
+    IF to_regclass(quote_ident(current_schema()) || '.sync_store') IS NULL THEN
+        RAISE undefined_table USING MESSAGE = 'the current schema has no distsync tables; run V1__distsync.sql first';
+    END IF;
+    PERFORM sync_require_complete();
+    IF (SELECT layout FROM sync_store) > 2 THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'the distsync tables already have a later layout than 2';
+    END IF;
+END $$;
+
+-- Restores -----------------------------------------------------------------------------------------------------------
+
+-- Differs from layout 1 only in the layout that it records.
+CREATE OR REPLACE FUNCTION sync_initialize() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    IF EXISTS (SELECT FROM sync_topic) <> EXISTS (SELECT FROM sync_entry WHERE topic = '')
+            OR EXISTS (SELECT FROM sync_topic) <> EXISTS (SELECT FROM sync_fence WHERE topic = '') THEN
+        RAISE object_not_in_prerequisite_state
+            USING MESSAGE = 'only some distsync tables are empty; restore a backup, or truncate all of them';
+    END IF;
+    INSERT INTO sync_topic (topic, epoch, next_epoch, base_epoch, incarnation, used_at) VALUES ('', 0, 0, 0, 0, 0)
+        ON CONFLICT DO NOTHING;
+    INSERT INTO sync_entry (topic, key, epoch, revision, link, payload) VALUES ('', '', 0, 0, 0, '') ON CONFLICT DO NOTHING;
+    INSERT INTO sync_log VALUES ('', 0, 0, 0, 0, 0, NULL, NULL, NULL, 0, 0, '', '{}', '{}', '{}') ON CONFLICT DO NOTHING;
+    INSERT INTO sync_fence VALUES ('', '', 0, 0, 0) ON CONFLICT DO NOTHING;
+    INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (2, 1, sync_incarnation(), 0)
+        ON CONFLICT DO NOTHING;
+END $$;
+
+-- Turns --------------------------------------------------------------------------------------------------------------
+--
+-- The queues of io.distsync.backend.Turns. Their rows are only advice, so the table needs neither the log of the server
+-- nor a marker. It has no unique index, with which the rows of a dump could clash.
+
+DO $$
+BEGIN
+    IF to_regclass(quote_ident(current_schema()) || '.sync_place') IS NULL THEN
+        CREATE UNLOGGED TABLE sync_place (
+            topic     text COLLATE "C" NOT NULL,
+            deadline  bigint NOT NULL,
+            ticket    bigint NOT NULL,  -- the order within the topic
+            sender    bigint NOT NULL,
+            sequence  bigint NOT NULL,
+            overtaken boolean NOT NULL, -- a commit in this turn has conflicted
+            keys      bytea[] NOT NULL
+        ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = false);
+        ALTER TABLE sync_place REPLICA IDENTITY FULL;
+        -- With the deadline, a scan passes only the rows of the last second, even if an old snapshot keeps all others.
+        CREATE INDEX sync_place_deadline ON sync_place (topic, deadline);
+    END IF;
+END $$;
+
+-- Returns the places that have not expired. A deadline is far ahead if the clock has jumped back.
+CREATE OR REPLACE FUNCTION sync_queue(p_topic text, p_now bigint)
+RETURNS TABLE (id tid, ticket bigint, sender bigint, sequence bigint, overtaken boolean, keys bytea[]) LANGUAGE sql STABLE AS $$
+    SELECT ctid, ticket, sender, sequence, overtaken, keys FROM sync_place
+    WHERE topic = p_topic AND deadline > p_now AND deadline < p_now + 2000
+$$;
+
+-- Orders the calls that read and change a queue, and returns the time. These calls wait neither for a head nor for the disk.
+CREATE OR REPLACE FUNCTION sync_lock_queue(p_topic text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun   boolean := sync_begin(false, 500);
+    v_setting text := set_config('synchronous_commit', 'off', true);
+BEGIN
+    PERFORM pg_advisory_xact_lock(hashtextextended(p_topic, 'sync_place'::regclass::bigint));
+    RETURN sync_now();
+END $$;
+
+-- Appends or renews a place. The index of the first row is the number of earlier places that share a key with it. If there
+-- are none, the stored entries of the keys follow as in sync_reply.
+CREATE OR REPLACE FUNCTION sync_request_turn(p_topic text, p_sender bigint, p_sequence bigint, p_keys bytea[], p_lifetime integer)
+RETURNS TABLE (tag text, index integer, epoch bigint, revision bigint, link bigint, key bytea, payload bytea, lease bytea)
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_now  bigint := sync_lock_queue(p_topic);
+    v_last bigint := 0;
+    v_own  tid;
+    place  record;
+BEGIN
+    tag := 'ahead';
+    index := 0;
+    FOR place IN SELECT * FROM sync_queue(p_topic, v_now) ORDER BY ticket LOOP
+        IF place.sender = p_sender AND place.sequence = p_sequence THEN
+            v_own := place.id;
+            EXIT;
+        END IF;
+        index := index + (place.keys && p_keys)::integer;
+        v_last := place.ticket;
+    END LOOP;
+    IF v_own IS NULL THEN
+        INSERT INTO sync_place VALUES (p_topic, v_now + p_lifetime, v_last + 1, p_sender, p_sequence, false, p_keys);
+    ELSE -- the row is locked if a commit is ending the place
+        UPDATE sync_place SET deadline = v_now + p_lifetime
+            WHERE ctid = (SELECT ctid FROM sync_place WHERE ctid = v_own FOR UPDATE SKIP LOCKED);
+    END IF;
+    RETURN NEXT;
+    IF index = 0 THEN -- expiring an overdue entry would need the head, so the commit does that
+        RETURN QUERY SELECT replace(r.tag, 'overdue', 'entry'), r.index, r.epoch, r.revision, r.link, r.key, r.payload, r.lease
+            FROM sync_read(p_topic, p_keys, NULL, NULL, 0) r;
+    END IF;
+END $$;
+
+-- Runs in the transaction of a commit with these keys, so that the next place sees its turn and the new values together.
+-- Ends the turns that the commit has used, and returns those of its keys that still have a place.
+CREATE OR REPLACE FUNCTION sync_use_turn(p_topic text, p_sender bigint, p_keys bytea[], p_committed boolean)
+RETURNS SETOF bytea LANGUAGE plpgsql AS $$
+DECLARE
+    v_now     bigint := sync_now();
+    v_earlier bytea[] := '{}';
+    v_wanted  bytea[] := '{}';
+    v_used    boolean;
+    place     record;
+BEGIN
+    FOR place IN SELECT * FROM sync_queue(p_topic, v_now) ORDER BY ticket LOOP
+        v_used := place.sender = p_sender AND place.keys && p_keys AND NOT place.keys && v_earlier;
+        v_earlier := v_earlier || place.keys;
+        IF v_used AND p_committed THEN -- a renewal may have moved the row
+            DELETE FROM sync_place WHERE topic = p_topic AND deadline > v_now AND sender = p_sender AND sequence = place.sequence;
+            CONTINUE;
+        ELSIF v_used AND NOT place.overtaken THEN
+            UPDATE sync_place SET overtaken = true WHERE ctid = place.id;
+        END IF;
+        v_wanted := v_wanted || place.keys;
+    END LOOP;
+    IF cardinality(v_wanted) > 0 THEN
+        RETURN QUERY SELECT unnest(p_keys) INTERSECT SELECT unnest(v_wanted);
+    END IF;
+END $$;
+
+-- Sends the head of a topic, and the ids of the places that have the turn. It needs a transaction of its own, because a
+-- notification locks the whole server until its transaction has ended.
+CREATE OR REPLACE FUNCTION sync_announce_turns(p_topic text, p_channel text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_now     bigint := sync_lock_queue(p_topic);
+    v_message text := (SELECT concat_ws(' ', topic, epoch, revision, link) FROM sync_topic WHERE topic = p_topic AND revision > 0);
+    v_earlier bytea[] := '{}';
+    place     record;
+BEGIN
+    FOR place IN SELECT * FROM sync_queue(p_topic, v_now) ORDER BY ticket LOOP
+        IF NOT place.keys && v_earlier THEN
+            v_message := concat_ws(E'\n', v_message, concat_ws(' ', '!turn', place.sender, place.sequence));
+            EXIT WHEN length(v_message) > 7500; -- the others learn of their turn with their next request
+        END IF;
+        v_earlier := v_earlier || place.keys;
+    END LOOP;
+    PERFORM pg_notify(p_channel, v_message) WHERE v_message IS NOT NULL;
+END $$;
+
+CREATE OR REPLACE FUNCTION sync_leave_queue(p_topic text, p_sender bigint, p_sequence bigint, p_channel text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_now bigint := sync_lock_queue(p_topic);
+BEGIN
+    DELETE FROM sync_place WHERE ctid = ANY (ARRAY(
+        SELECT ctid FROM sync_place WHERE topic = p_topic AND deadline > v_now AND sender = p_sender AND sequence = p_sequence
+        FOR UPDATE SKIP LOCKED));
+    PERFORM sync_announce_turns(p_topic, p_channel);
+END $$;
+
+-- Deletes the expired places of all topics.
+CREATE OR REPLACE FUNCTION sync_sweep_places() RETURNS void LANGUAGE plpgsql SET lock_timeout = 500 AS $$
+DECLARE
+    v_setting text := set_config('synchronous_commit', 'off', true);
+    v_now     bigint := sync_now();
+BEGIN
+    DELETE FROM sync_place WHERE ctid = ANY (ARRAY(SELECT ctid FROM sync_place WHERE deadline <= v_now FOR UPDATE SKIP LOCKED));
+END $$;
+
+-- Makes a joined transaction wait, for less than a second, until the present places of the keys have ended. No key stands for
+-- all keys. A place that expires meanwhile still counts, because its commit may be waiting for an earlier transaction.
+--
+-- Above READ COMMITTED, the snapshot never shows the end of a place, and the commit of that place makes this transaction
+-- fail. It therefore gives way only to a place that has been overtaken, and it watches the head instead.
+CREATE OR REPLACE FUNCTION sync_await_places(p_topics text[], p_keys bytea[]) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+    v_frozen boolean := current_setting('transaction_isolation') IN ('repeatable read', 'serializable');
+    v_now    bigint := sync_now();
+    v_start  timestamptz := clock_timestamp();
+    v_waited double precision;
+    place    record;
+BEGIN
+    FOR place IN
+        SELECT topic, sender, sequence FROM unnest(p_topics) topic, LATERAL (SELECT * FROM sync_queue(topic, v_now) OFFSET 0) q
+        WHERE (keys && p_keys OR p_keys = '{}') AND (overtaken OR NOT v_frozen)
+    LOOP
+        WHILE EXISTS (SELECT FROM sync_place
+                WHERE topic = place.topic AND deadline > v_now AND sender = place.sender AND sequence = place.sequence) LOOP
+            v_waited := date_part('epoch', clock_timestamp() - v_start);
+            IF v_waited > 0.8 THEN
+                RETURN true;
+            END IF;
+            PERFORM pg_sleep(greatest(v_waited / 8, 0.001));
+            CONTINUE WHEN NOT v_frozen;
+            BEGIN
+                PERFORM FROM sync_topic WHERE topic = place.topic FOR NO KEY UPDATE SKIP LOCKED; -- fails if the head has moved
+                RAISE no_data_found;
+            EXCEPTION WHEN no_data_found THEN -- releases the head
+            END;
+        END LOOP;
+    END LOOP;
+    RETURN true;
+END $$;
+
+-- Completion ---------------------------------------------------------------------------------------------------------
+
+-- Gives each new table the owner and the privileges of sync_topic, and each new function those of sync_commit. Default
+-- privileges could leave out the role of a node, or include roles that have no access to the store.
+DO $$
+DECLARE
+    v_schema oid := (SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = current_schema());
+    added    record;
+    item     record;
+BEGIN
+    FOR added IN
+        SELECT 'TABLE ' || c.oid::regclass AS name, c.relowner AS owner, coalesce(c.relacl, acldefault('r', c.relowner)) AS acl,
+            model.relowner AS wanted_owner, coalesce(model.relacl, acldefault('r', model.relowner)) AS wanted_acl
+        FROM pg_catalog.pg_class c JOIN pg_catalog.pg_class model USING (relnamespace)
+        WHERE relnamespace = v_schema AND model.relname = 'sync_topic' AND c.relname IN ('sync_place')
+        UNION ALL
+        SELECT 'FUNCTION ' || p.oid::regprocedure, p.proowner, coalesce(p.proacl, acldefault('f', p.proowner)),
+            model.proowner, coalesce(model.proacl, acldefault('f', model.proowner))
+        FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_proc model USING (pronamespace)
+        WHERE pronamespace = v_schema AND model.proname = 'sync_commit' AND p.proname IN (
+            'sync_queue', 'sync_lock_queue', 'sync_request_turn', 'sync_use_turn', 'sync_announce_turns', 'sync_leave_queue',
+            'sync_sweep_places', 'sync_await_places')
+    LOOP
+        IF added.owner <> added.wanted_owner THEN
+            EXECUTE format('ALTER %s OWNER TO %s', added.name, added.wanted_owner::regrole);
+        END IF;
+        CONTINUE WHEN added.acl @> added.wanted_acl AND added.wanted_acl @> added.acl;
+        FOR item IN SELECT DISTINCT nullif(grantee, 0)::regrole::text AS role FROM aclexplode(added.acl) LOOP
+            EXECUTE format('REVOKE ALL ON %s FROM %s CASCADE', added.name, coalesce(item.role, 'PUBLIC'));
+        END LOOP;
+        FOR item IN SELECT nullif(grantee, 0)::regrole::text AS role, * FROM aclexplode(added.wanted_acl) LOOP
+            EXECUTE format('GRANT %s ON %s TO %s %s', item.privilege_type, added.name, coalesce(item.role, 'PUBLIC'),
+                CASE WHEN item.is_grantable THEN 'WITH GRANT OPTION' END);
+        END LOOP;
+    END LOOP;
+    UPDATE sync_store SET layout = 2 WHERE layout < 2;
+END $$;
+
+-- The functions that nodes call use this schema and fixed plans, as in layout 1.
+DO $$
+DECLARE
+    v_name text;
+BEGIN
+    FOREACH v_name IN ARRAY ARRAY[
+        'sync_initialize', 'sync_request_turn', 'sync_use_turn', 'sync_announce_turns', 'sync_leave_queue', 'sync_sweep_places',
+        'sync_await_places']
+    LOOP
+        EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
+            || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
+    END LOOP;
+END $$;
