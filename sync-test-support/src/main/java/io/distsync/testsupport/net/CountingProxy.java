@@ -54,7 +54,8 @@ public final class CountingProxy implements AutoCloseable {
     private long bytesReceived;
     private int peakConnections;
 
-    private volatile long delayNanos;
+    private volatile long requestDelayNanos;
+    private volatile long replyDelayNanos;
     private volatile boolean closed;
 
     private CountingProxy(InetSocketAddress address, int port, Protocol protocol) throws IOException {
@@ -84,9 +85,13 @@ public final class CountingProxy implements AutoCloseable {
         return server.socket().getLocalPort();
     }
 
-    /** Delays everything that the server sends from now on, which adds the delay to each round trip. */
+    /**
+     * Adds the delay to each later round trip. The proxy delays only what the server sends, which saves a timer event. With
+     * {@link Protocol#OTHER}, each direction has half of the delay.
+     */
     public void delay(Duration delay) {
-        delayNanos = delay.toNanos();
+        requestDelayNanos = protocol == Protocol.OTHER ? delay.toNanos() / 2 : 0;
+        replyDelayNanos = delay.toNanos() - requestDelayNanos;
     }
 
     /** Returns the number of open connections. */
@@ -141,8 +146,8 @@ public final class CountingProxy implements AutoCloseable {
             if (client != null) {
                 upstream = SocketChannel.open(target);
                 opened(client);
-                new Pipe(client, upstream, new Requests()::count, () -> 0).register();
-                new Pipe(upstream, client, this::countReply, () -> delayNanos).register();
+                new Pipe(client, upstream, new Requests()::count, () -> requestDelayNanos).register();
+                new Pipe(upstream, client, this::countReply, () -> replyDelayNanos).register();
             }
         } catch (IOException e) {
             end(client); // The server is down, so the client is disconnected.

@@ -14,9 +14,8 @@ public enum Protocol {
     REDIS,
     /** A call is a round trip after the login. Its name is the SQL of its last statement. */
     POSTGRES,
-    /** A call is a request. Its name is {@code Produce}, {@code Fetch} or the number of another API. */
-    KAFKA,
-    /** The proxy counts only bytes and connections. */
+
+    /** Either side may send requests. The proxy counts only bytes and connections. */
     OTHER;
 
     /** Finds the calls in the bytes from one client. */
@@ -30,7 +29,7 @@ public enum Protocol {
         return switch (this) {
             case REDIS -> Protocol::parseRedis;
             case POSTGRES -> new PostgresParser();
-            case KAFKA -> Protocol::parseKafka;
+
             case OTHER -> (in, calls) -> take(in, in.remaining()) != null;
         };
     }
@@ -68,21 +67,6 @@ public enum Protocol {
             }
         }
         return -1;
-    }
-
-    private static boolean parseKafka(ByteBuffer in, Consumer<String> calls) {
-        ByteBuffer request = in.remaining() < Integer.BYTES ? null : take(in, in.getInt());
-        if (request == null) {
-            return false;
-        }
-        int api = request.getShort();
-        calls.accept(
-                switch (api) {
-                    case 0 -> "Produce";
-                    case 1 -> "Fetch";
-                    default -> String.valueOf(api);
-                });
-        return true;
     }
 
     private static @Nullable ByteBuffer take(ByteBuffer in, int length) {
