@@ -12,7 +12,9 @@ import io.distsync.benchmarks.state.StateComparisons;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs comparisons and prints one Markdown table. {@link CommandLine#USAGE} describes the arguments. */
@@ -27,7 +29,7 @@ public final class Benchmarks {
         System.exit(run(all(), List.of(arguments), out, System.err));
     }
 
-    /** Returns every comparison. */
+    /** Returns every comparison except those of fleets. */
     public static List<Comparison> all() {
         return Stream.of(
                         StateComparisons.all(),
@@ -45,17 +47,24 @@ public final class Benchmarks {
             available.forEach(out::println);
             return 0;
         }
+        if (arguments.equals(List.of("fleet", "list"))) {
+            FleetCommand.parse(List.of()).selection().comparisons().forEach(out::println);
+            return 0;
+        }
         if (arguments.equals(List.of("page")) || arguments.equals(List.of("page", "--resume"))) {
             return writePage(arguments.size() == 2, out, err);
         }
-        CommandLine command;
         try {
-            command = CommandLine.parse(available, arguments);
+            if (arguments.indexOf("fleet") == 0) {
+                return compareFleets(FleetCommand.parse(arguments.subList(1, arguments.size())), out, err);
+            }
+            CommandLine command = CommandLine.parse(available, arguments);
+            out.println(Figures.HEADER);
+            return compare(command, figures -> out.println(figures.row()), err);
         } catch (IllegalArgumentException e) {
             err.println(e.getMessage() + "\n" + CommandLine.USAGE);
             return 2;
         }
-        return compare(command, out, err);
     }
 
     private static int writePage(boolean resume, PrintStream out, PrintStream err) {
@@ -68,13 +77,34 @@ public final class Benchmarks {
         }
     }
 
+    /** A failed comparison leaves the manual unchanged. */
+    private static int compareFleets(FleetCommand command, PrintStream out, PrintStream err) {
+        List<String> rows = new ArrayList<>();
+        out.println(Figures.COST_HEADER);
+        int status = compare(
+                command.selection(),
+                figures -> {
+                    rows.add(figures.costRows());
+                    out.println(figures.costRows());
+                },
+                err);
+        try {
+            if (status == 0 && command.write()) {
+                FiguresPage.writeFleets(command.caption(), rows);
+            }
+            return status;
+        } catch (IOException | RuntimeException e) {
+            e.printStackTrace(err);
+            return 1;
+        }
+    }
+
     /** A failed comparison gets no row. The later comparisons still run. */
-    private static int compare(CommandLine command, PrintStream out, PrintStream err) {
+    private static int compare(CommandLine command, Consumer<Figures> table, PrintStream err) {
         int status = 0;
-        out.println(Figures.HEADER);
         for (Comparison comparison : command.comparisons()) {
             try {
-                out.println(command.rounds().run(comparison).row());
+                table.accept(command.rounds().run(comparison));
             } catch (RuntimeException e) {
                 e.printStackTrace(err);
                 status = 1;

@@ -15,11 +15,17 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
             Usage: page [--resume]        measures the figures of the manual and writes them into it
                    list                   prints the comparisons and their contenders
                    [NAME...] [OPTION...]  runs the named comparisons, or all of them
+                   fleet list             prints the comparisons with many nodes and a delay
+                   fleet [NAME...] [OPTION...]
+                                          runs them, by default with 5 rounds of 1000 ms
               NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)
               --rounds N   measured rounds (default: 7)
               --millis N   duration of one contender's turn in a round (default: 400)
-              --peers N    runs only distsync and the first N peers (default: all)""";
+              --peers N    runs only distsync and the first N peers (default: all)
+              --nodes N    nodes of each fleet (default: depends on the comparison)
+              --delay N    milliseconds added to each round trip of a fleet (default: 1)
+              --write      writes the table of fleets into the manual""";
 
     static CommandLine parse(List<Comparison> available, List<String> arguments) {
         List<Comparison> named = new ArrayList<>();
@@ -46,7 +52,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                 new Rounds(warmUp, measured, Duration.ofMillis(millis)));
     }
 
-    private static int number(String option, Iterator<String> words, int min) {
+    static int number(String option, Iterator<String> words, int min) {
         String value = words.hasNext() ? words.next() : "";
         if (!value.matches("\\d{1,9}") || Integer.parseInt(value) < min) {
             throw new IllegalArgumentException(

@@ -8,6 +8,7 @@ import io.distsync.benchmarks.runner.Rounds;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,20 @@ class BenchmarksSmokeTest {
         assertThat(figures.values())
                 .hasSameSizeAs(comparison.contenders())
                 .allSatisfy(values -> assertThat(values).hasSize(2).allMatch(value -> value > 0));
+    }
+
+    static Stream<Named<Comparison>> fleets() {
+        return FleetCommand.parse(List.of("--nodes", "2")).selection().comparisons().stream()
+                .map(comparison -> Named.of(comparison.name(), comparison));
+    }
+
+    @ParameterizedTest
+    @MethodSource("fleets")
+    void everyFleetPassesItsChecksBehindTheProxy(Comparison comparison) {
+        Figures figures = new Rounds(0, 2, Duration.ofMillis(20)).run(comparison);
+
+        assertThat(figures.costs()).allMatch(cost -> cost.operations() > 0 && cost.connections() > 0);
+        assertThat(figures.costRows()).hasLineCount(comparison.contenders().size());
     }
 
     @Test

@@ -64,13 +64,37 @@ class BenchmarksTest {
     }
 
     @Test
+    void fleetTakesTheNumberOfNodesAndTheDelay() {
+        FleetCommand command =
+                FleetCommand.parse(List.of("redis-state", "--nodes", "7", "--delay", "50", "--rounds", "2"));
+
+        assertThat(command.selection().comparisons())
+                .extracting(Comparison::workload)
+                .containsExactly("One state, Redis, 7 nodes");
+        assertThat(command.caption()).contains("50 ms", "2 times");
+    }
+
+    @Test
     void listNamesComparisonsAndContenders() {
         assertThat(run("list")).isZero();
         assertThat(printed()).hasSize(2).last().asString().startsWith("sound").endsWith("Counts: distsync, near, far");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"unknown", "unknown*", "sou", "--rounds", "--rounds 0", "--millis fast", "--warm-up -1"})
+    @ValueSource(
+            strings = {
+                "unknown",
+                "unknown*",
+                "sou",
+                "--rounds",
+                "--rounds 0",
+                "--millis fast",
+                "--warm-up -1",
+                "--nodes 3",
+                "fleet sound",
+                "fleet --nodes 0",
+                "fleet --delay -1"
+            })
     void invalidArgumentsAreRejected(String arguments) {
         assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("Usage:");

@@ -9,29 +9,35 @@ import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 
 /** The distsync contender. */
-public record ServiceLock(SyncBackend backend, SyncLocks locks) implements SharedLock {
+public record ServiceLock(SyncBackend backend, SyncLocks locks, String name) implements SharedLock {
 
     private static final String PREFIX = "lock:";
 
     /** Starts a node on the backend. */
-    public static SharedLock on(Fixture fixture, SyncBackend backend) {
+    public static ServiceLock on(Fixture fixture, SyncBackend backend) {
         return new ServiceLock(
                 backend,
                 fixture.own(SyncLocks.builder(fixture.service(backend))
                         .prefix(PREFIX)
-                        .build()));
+                        .build()),
+                NAME);
+    }
+
+    /** Returns another lock of the same node. */
+    public SharedLock withName(String other) {
+        return new ServiceLock(backend, locks, other);
     }
 
     @Override
     public void runLocked(Runnable action) {
-        LockGrant grant = locks.tryLock(NAME, Checks.TIMEOUT).orElseThrow();
+        LockGrant grant = locks.tryLock(name, Checks.TIMEOUT).orElseThrow();
         action.run();
         Checks.require("the lock is held until its release", grant.release() == Release.RELEASED);
     }
 
     @Override
     public boolean isFree() {
-        return backend.read(PREFIX + NAME, Selection.first("", 1))
+        return backend.read(PREFIX + name, Selection.first("", 1))
                 .toCompletableFuture()
                 .join()
                 .entries()

@@ -1,6 +1,7 @@
 package io.distsync.benchmarks.page;
 
 import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.runner.Timeline;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -40,6 +41,11 @@ public final class FiguresPage {
         Row.ALL.forEach(Row::select); // fails at once without etcd
         Files.createDirectories(RESULTS);
         new FiguresPage(resume, out).write();
+    }
+
+    /** Replaces the table of fleets, and the sentence that precedes it. */
+    public static void writeFleets(String caption, List<String> rows) throws IOException {
+        fill("fleets.md", "fleets", caption + "\n\n" + Figures.COST_HEADER, rows.stream());
     }
 
     private void write() throws IOException {

@@ -4,23 +4,28 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.benchmarks.fleet.Fleet;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.testsupport.net.FaultProxy;
+import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.postgres.PostgresServer;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database of one contender. All databases of a run are on one server, which flushes each commit to the disk.
- * Contenders do not share a database, because a notification wakes every listener of its database.
+ * The database of one contender. Its server flushes each commit to the disk. Contenders do not share a database,
+ * because a notification wakes every listener of its database.
  *
  * @param fixture closes the clients
  * @param connections opens a new connection for each request
+ * @param poolSize the largest number of connections in an application's pool
+ * @param poolIdle the number of connections that this pool opens in advance
  */
-record Database(Fixture fixture, DataSource connections) {
+record Database(Fixture fixture, DataSource connections, int poolSize, int poolIdle) {
 
     private static final int POOL_SIZE = 10;
 
@@ -33,11 +38,28 @@ record Database(Fixture fixture, DataSource connections) {
         // Otherwise, the server would vacuum these tables during the next comparison.
         fixture.onClose(() -> postgres.execute("postgres", "DROP DATABASE " + name + " WITH (FORCE)"));
         if (delay.isZero()) {
-            return new Database(fixture, postgres.dataSource(name));
+            return new Database(fixture, postgres.dataSource(name), POOL_SIZE, POOL_SIZE);
         }
         FaultProxy proxy = fixture.own(FaultProxy.to(postgres.port()));
         proxy.delay(delay);
-        return new Database(fixture, PostgresServer.dataSource(proxy.port(), name));
+        return new Database(fixture, PostgresServer.dataSource(proxy.port(), name), POOL_SIZE, POOL_SIZE);
+    }
+
+    /**
+     * Starts a server for the fleet, and returns the access for each new node. The server has PostgreSQL's default of 100
+     * connections for up to 30 nodes, and the pools fit into that limit.
+     */
+    static Supplier<Database> startFor(Fleet fleet) {
+        int pooled = 3 * Math.max(30, fleet.size());
+        PostgresServer postgres = fleet.own(PostgresServer.builder()
+                .durable()
+                .setting("max_connections", String.valueOf(pooled + 10))
+                .start());
+        return () -> new Database(
+                fleet,
+                PostgresServer.dataSource(fleet.route(postgres.port(), Protocol.POSTGRES), "postgres"),
+                Math.min(POOL_SIZE, pooled / fleet.size()),
+                0);
     }
 
     /** The first call starts the server, which ends with the JVM. */
@@ -73,7 +95,8 @@ record Database(Fixture fixture, DataSource connections) {
     Pool pool(String... tables) {
         HikariConfig config = new HikariConfig();
         config.setDataSource(connections);
-        config.setMaximumPoolSize(POOL_SIZE);
+        config.setMaximumPoolSize(poolSize);
+        config.setMinimumIdle(poolIdle);
         config.setConnectionTimeout(Checks.TIMEOUT.toMillis());
         Pool pool = new Pool(fixture.own(new HikariDataSource(config)));
         Stream.of(tables).forEach(table -> pool.run(connection -> Pool.execute(connection, table)));

@@ -6,12 +6,13 @@ import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.benchmarks.state.Store;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.net.Protocol;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,12 +21,14 @@ import java.util.stream.Stream;
 final class EtcdCluster {
 
     private final List<EtcdClient> clients = new ArrayList<>();
+    private int nodes;
 
     EtcdCluster(Fixture fixture) {
         Path directory = fixture.directory();
         List<Integer> peerPorts = List.of(Ports.free(), Ports.free(), Ports.free());
-        String members =
-                peerPorts.stream().map(port -> name(port) + "=" + url(port)).collect(Collectors.joining(","));
+        String members = peerPorts.stream()
+                .map(port -> name(port) + "=" + url(fixture.route(port, Protocol.OTHER)))
+                .collect(Collectors.joining(","));
         for (int peerPort : peerPorts) {
             int clientPort = Ports.free();
             start(
@@ -35,7 +38,7 @@ final class EtcdCluster {
                             "--name=" + name(peerPort),
                             "--data-dir=" + directory.resolve(name(peerPort)),
                             "--listen-peer-urls=" + url(peerPort),
-                            "--initial-advertise-peer-urls=" + url(peerPort),
+                            "--initial-advertise-peer-urls=" + url(fixture.route(peerPort, Protocol.OTHER)),
                             "--listen-client-urls=" + url(clientPort),
                             "--advertise-client-urls=" + url(clientPort),
                             "--initial-cluster=" + members,
@@ -50,29 +53,29 @@ final class EtcdCluster {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "etcd")));
     }
 
-    /** The first node calls the leader, and later nodes call a follower. */
     Store store() {
-        AtomicBoolean first = new AtomicBoolean(true);
+
         return () -> {
-            EtcdClient client = client(first.getAndSet(false));
+            EtcdClient client = nextClient();
             return topic -> new EtcdState(client, topic);
         };
     }
 
     SharedLock lock() {
-        return new EtcdLock(client(true));
+        return new EtcdLock(nextClient());
     }
 
     Journal journal() {
-        return new EtcdJournal(client(true), new AtomicLong());
+        return new EtcdJournal(nextClient(), new AtomicLong());
     }
 
-    private EtcdClient client(boolean leader) {
+    /** The first node calls the leader, the next two call the followers, and so on. */
+    private EtcdClient nextClient() {
         Checks.eventually("etcd has a leader", () -> clients.stream().anyMatch(EtcdClient::isConnectedToLeader));
         return clients.stream()
-                .filter(client -> client.isConnectedToLeader() == leader)
-                .findAny()
-                .orElseThrow();
+                .sorted(Comparator.comparing(client -> !client.isConnectedToLeader()))
+                .toList()
+                .get(nodes++ % clients.size());
     }
 
     /** A shutdown hook ends the process if the run is interrupted. */

@@ -1,5 +1,6 @@
 package io.distsync.benchmarks.raft;
 
+import io.distsync.SyncService;
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.benchmarks.event.Journal;
@@ -11,11 +12,12 @@ import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.benchmarks.state.ServiceStore;
 import io.distsync.benchmarks.state.Store;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.net.Protocol;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,43 +26,53 @@ final class RaftCluster {
 
     private final Fixture fixture;
     private final List<RaftSyncBackend> members;
+    private int nodes;
 
     RaftCluster(Fixture fixture) {
         this.fixture = fixture;
         Path directory = fixture.directory();
-        Map<String, String> addresses =
-                Stream.of("a", "b", "c").collect(Collectors.toMap(name -> name, name -> "127.0.0.1:" + Ports.free()));
+        Map<String, Integer> ports =
+                Stream.of("a", "b", "c").collect(Collectors.toMap(name -> name, name -> Ports.free()));
+        Map<String, String> addresses = new HashMap<>();
+        ports.forEach((name, port) -> addresses.put(name, "127.0.0.1:" + fixture.route(port, Protocol.OTHER)));
         members = addresses.keySet().stream()
                 .map(name -> fixture.own(RaftSyncBackend.builder(directory.resolve(name))
                         .name(name)
                         .members(addresses)
+                        .bindAddress("127.0.0.1:" + ports.get(name))
                         .build()))
                 .toList();
     }
 
-    /** The first node is on the leader, and later nodes are on a follower. */
     Store store() {
-        AtomicBoolean first = new AtomicBoolean(true);
-        return new ServiceStore(() ->
-                fixture.service(member(first.getAndSet(false) ? RaftStatus.Role.LEADER : RaftStatus.Role.FOLLOWER)));
+        return new ServiceStore(this::service);
     }
 
     SharedLock lock() {
-        return ServiceLock.on(fixture, member(RaftStatus.Role.LEADER));
+        return ServiceLock.on(fixture, nextMember());
     }
 
     Journal journal() {
-        return ServiceJournal.open(fixture, fixture.service(member(RaftStatus.Role.LEADER)));
+        return ServiceJournal.open(fixture, service());
     }
 
-    private RaftSyncBackend member(RaftStatus.Role role) {
-        List<RaftSyncBackend> found = new ArrayList<>();
+    SyncService service() {
+        return fixture.service(nextMember());
+    }
+
+    /** The first node is on the leader, the next two are on the followers, and so on. */
+    private RaftSyncBackend nextMember() {
         Checks.eventually(
-                "the cluster has a " + role,
+                "the cluster has a leader",
                 () -> members.stream().allMatch(member -> member.status().ready())
-                        && found.addAll(members.stream()
-                                .filter(member -> member.status().role() == role)
-                                .toList()));
-        return found.get(0);
+                        && members.stream().anyMatch(RaftCluster::isLeader));
+        return members.stream()
+                .sorted(Comparator.comparing(member -> !isLeader(member)))
+                .toList()
+                .get(nodes++ % members.size());
+    }
+
+    private static boolean isLeader(RaftSyncBackend member) {
+        return member.status().role() == RaftStatus.Role.LEADER;
     }
 }

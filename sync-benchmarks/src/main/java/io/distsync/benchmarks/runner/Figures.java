@@ -9,12 +9,18 @@ import java.util.stream.IntStream;
  *
  * @param comparison the measured comparison
  * @param values for each contender, its figures of the measured rounds
+ * @param costs for each contender, its cost in the measured rounds; empty unless the trials measure it
  */
-public record Figures(Comparison comparison, List<List<Double>> values) {
+public record Figures(Comparison comparison, List<List<Double>> values, List<Cost> costs) {
 
     /** The first two lines of the Markdown table. */
     public static final String HEADER =
             "| Comparison | Workload | distsync | Peers, and the speed-up of distsync |\n|---|---|---|---|";
+
+    /** The first two lines of the Markdown table of costs. */
+    public static final String COST_HEADER = """
+            | Workload | Contender | Result | Speed-up | Calls | Bytes | Connections | Failures | Slowest | Share |
+            |---|---|---|---|---|---|---|---|---|---|""";
 
     /** Returns the comparison's row of the Markdown table. */
     public String row() {
@@ -23,15 +29,31 @@ public record Figures(Comparison comparison, List<List<Double>> values) {
         return "| `%s` | %s | %s | %s |".formatted(comparison.name(), comparison.workload(), own, peers);
     }
 
+    /** Returns one row of the table of costs for each contender. */
+    public String costRows() {
+        return IntStream.range(0, values.size()).mapToObj(this::costRow).collect(Collectors.joining("\n"));
+    }
+
+    private String costRow(int index) {
+        return "| %s | %s | %s | %s | %s |"
+                .formatted(
+                        index == 0 ? comparison.workload() : "",
+                        comparison.contenders().get(index).name(),
+                        comparison.metric().median(Spread.of(values.get(index))),
+                        index == 0 && values.size() > 1 && comparison.metric() != Metric.CONNECTIONS ? speedUp(1) : "",
+                        costs.get(index).cells());
+    }
+
     private String peer(int index) {
-        Metric metric = comparison.metric();
-        List<Double> peer = values.get(index);
-        Spread speedUp = metric.speedUps(values.get(0), peer);
-        return "%s %s: **%s** %s"
+        return "%s %s: %s"
                 .formatted(
                         comparison.contenders().get(index).name(),
-                        metric.median(Spread.of(peer)),
-                        Spread.format(speedUp.median()),
-                        speedUp.range());
+                        comparison.metric().median(Spread.of(values.get(index))),
+                        speedUp(index));
+    }
+
+    private String speedUp(int peer) {
+        Spread speedUp = comparison.metric().speedUps(values.get(0), values.get(peer));
+        return "**%s** %s".formatted(Spread.format(speedUp.median()), speedUp.range());
     }
 }

@@ -3,6 +3,7 @@ package io.distsync.benchmarks.runner;
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -21,7 +22,7 @@ import org.redisson.config.Config;
 import org.springframework.util.FileSystemUtils;
 
 /** Owns the servers and clients of one comparison, and closes them in reverse order. All servers use loopback. */
-public final class Fixture implements AutoCloseable {
+public class Fixture implements AutoCloseable {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<Class<?>, Object> shared = new HashMap<>();
@@ -50,10 +51,19 @@ public final class Fixture implements AutoCloseable {
         return own(RedisServer.start(RedisServer.Durability.NONE, settings));
     }
 
+    /** Returns the port through which a new node reaches a server. */
+    public int route(int port, Protocol protocol) {
+        return port;
+    }
+
+    /** Returns the builder for the backend of a new node. */
+    public RedisSyncBackend.Builder builder(RedisServer redis) {
+        return RedisSyncBackend.builder(RedisURI.create(redis.uri()));
+    }
+
     /** Returns a backend with its own connections and the default settings. */
     public SyncBackend backend(RedisServer redis) {
-        SyncBackend backend =
-                own(RedisSyncBackend.builder(RedisURI.create(redis.uri())).build());
+        SyncBackend backend = own(builder(redis).build());
         Checks.eventually("the backend is connected", () -> backend.info().unreachableSince() == null);
         return backend;
     }
@@ -85,11 +95,22 @@ public final class Fixture implements AutoCloseable {
         return directory;
     }
 
+    /** Runs the action, and closes the resources that it has passed to this fixture. */
+    public void runAndClose(Runnable action) {
+        int kept = resources.size();
+        action.run();
+        closeAllBut(kept);
+    }
+
     /** Closes every resource, even if some of them fail. */
     @Override
     public void close() {
+        closeAllBut(0);
+    }
+
+    private void closeAllBut(int kept) {
         IllegalStateException failure = new IllegalStateException("Could not close the servers and clients");
-        while (!resources.isEmpty()) {
+        while (resources.size() > kept) {
             try {
                 resources.pop().close();
             } catch (Exception e) {

@@ -22,13 +22,13 @@ public record Rounds(int warmUp, int measured, Duration turn) {
      * @throws IllegalStateException if a contender fails or has a wrong result; the message names the contender
      */
     public Figures run(Comparison comparison) {
-        return new Figures(comparison, run(comparison, turn, warmUp, round -> round < warmUp + measured));
+        return run(comparison, turn, warmUp, round -> round < warmUp + measured);
     }
 
     /** Runs rounds for the given time, and keeps the figures of all of them. */
     public static Timeline timeline(Comparison comparison, Duration turn, Duration length) {
         List<Long> starts = new ArrayList<>();
-        List<List<Double>> values = run(comparison, turn, 0, round -> {
+        Figures figures = run(comparison, turn, 0, round -> {
             long now = System.nanoTime();
             return (round == 0 || now - starts.get(0) < length.toNanos()) && starts.add(now);
         });
@@ -36,10 +36,10 @@ public record Rounds(int warmUp, int measured, Duration turn) {
                 comparison.metric(),
                 comparison.contenders().stream().map(Contender::name).toList(),
                 starts.stream().map(start -> (start - starts.get(0)) / 1e9).toList(),
-                values);
+                figures.values());
     }
 
-    private static List<List<Double>> run(Comparison comparison, Duration turn, int skipped, IntPredicate startsRound) {
+    private static Figures run(Comparison comparison, Duration turn, int skipped, IntPredicate startsRound) {
         try (Fixture fixture = new Fixture()) {
             List<Entrant> entrants = comparison.contenders().stream()
                     .map(contender -> Entrant.setUp(comparison, contender, fixture))
@@ -50,19 +50,25 @@ public record Rounds(int warmUp, int measured, Duration turn) {
                 Collections.reverse(order);
             }
             entrants.forEach(Entrant::verify);
-            return entrants.stream()
-                    .map(entrant -> entrant.turns().stream().skip(skipped).toList())
-                    .toList();
+            return new Figures(
+                    comparison,
+                    entrants.stream()
+                            .map(entrant ->
+                                    entrant.turns().stream().skip(skipped).toList())
+                            .toList(),
+                    entrants.stream()
+                            .flatMap(entrant -> entrant.costs().stream().skip(skipped).reduce(Cost::plus).stream())
+                            .toList());
         }
     }
 
     /** A contender's trial and the figures of its turns. */
-    private record Entrant(String label, Trial trial, List<Double> turns) {
+    private record Entrant(String label, Trial trial, List<Double> turns, List<Cost> costs) {
 
         static Entrant setUp(Comparison comparison, Contender contender, Fixture fixture) {
             String label = comparison.name() + ", " + contender.name();
             try {
-                return new Entrant(label, contender.setUp().apply(fixture), new ArrayList<>());
+                return new Entrant(label, contender.setUp().apply(fixture), new ArrayList<>(), new ArrayList<>());
             } catch (RuntimeException e) {
                 throw new IllegalStateException(label + ": the set-up failed", e);
             }
@@ -71,6 +77,7 @@ public record Rounds(int warmUp, int measured, Duration turn) {
         void takeTurn(Duration turn) {
             try {
                 turns.add(trial.run(turn));
+                trial.cost().ifPresent(costs::add);
             } catch (RuntimeException e) {
                 throw new IllegalStateException(label + ": a turn failed", e);
             }

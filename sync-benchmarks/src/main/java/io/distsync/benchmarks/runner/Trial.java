@@ -3,6 +3,7 @@ package io.distsync.benchmarks.runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -14,6 +15,11 @@ public interface Trial {
 
     /** Throws an exception unless the stored result matches the work of all turns. */
     void verify();
+
+    /** Returns the cost of the last turn, if this trial measures it. */
+    default Optional<Cost> cost() {
+        return Optional.empty();
+    }
 
     /**
      * Returns a trial that measures a {@link Metric#RATE}.

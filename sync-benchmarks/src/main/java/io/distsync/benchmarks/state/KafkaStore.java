@@ -1,12 +1,11 @@
 package io.distsync.benchmarks.state;
 
+import io.distsync.SyncService;
 import io.distsync.backend.kafka.KafkaSyncBackend;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.testsupport.kafka.KafkaProcess;
 import io.distsync.testsupport.redis.RedisServer;
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
 import java.util.BitSet;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The contenders that store a state in Redis and broadcast it through a Kafka topic with one partition. */
-final class KafkaStore {
+public final class KafkaStore {
 
     /** The short session timeout of test brokers can expire while the broker waits for a processor. */
     private static final String SESSION_TIMEOUT = "broker.session.timeout.ms=9000";
@@ -45,17 +45,11 @@ final class KafkaStore {
     private KafkaStore() {}
 
     /** Runs distsync in Kafka mode. An update returns before the broker acknowledges its record. */
-    static Store service(Fixture fixture) {
-        RedisServer redis = fixture.startRedis();
+    public static Store service(Fixture fixture) {
+        Store store = new ServiceStore(services(fixture));
         String broker = broker(fixture);
         return () -> {
-            KafkaSyncBackend backend = fixture.own(KafkaSyncBackend.builder(
-                            RedisSyncBackend.builder(RedisURI.create(redis.uri())), Map.of("bootstrap.servers", broker))
-                    .topics(TOPICS)
-                    .build());
-            Checks.require(
-                    "the Kafka topics are usable", Checks.unchecked(() -> backend.awaitTopics(Checks.TIMEOUT) == null));
-            Store.Node node = new ServiceStore(() -> fixture.service(backend)).connect();
+            Store.Node node = store.connect();
             return topic -> {
                 SharedState state = node.state(topic);
                 return new Broadcast(state, state::listen, broker, "stream_" + topic);
@@ -63,8 +57,23 @@ final class KafkaStore {
         };
     }
 
+    /** Starts the servers, and returns a service in Kafka mode for each new node. */
+    public static Supplier<SyncService> services(Fixture fixture) {
+        RedisServer redis = fixture.startRedis();
+        String broker = broker(fixture);
+        return () -> {
+            KafkaSyncBackend backend =
+                    fixture.own(KafkaSyncBackend.builder(fixture.builder(redis), Map.of("bootstrap.servers", broker))
+                            .topics(TOPICS)
+                            .build());
+            Checks.require(
+                    "the Kafka topics are usable", Checks.unchecked(() -> backend.awaitTopics(Checks.TIMEOUT) == null));
+            return fixture.service(backend);
+        };
+    }
+
     /** Runs a compare-and-set script and then {@code send().get()}. Concurrent updates may reach Kafka out of order. */
-    static Store script(Fixture fixture) {
+    public static Store script(Fixture fixture) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
         return () -> {

@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
  * The hand-written contender for Redis: a compare-and-set script that also appends each state to a stream. The threads
  * of a node share one connection and retry conflicts without back-off.
  */
-record ScriptStore(Fixture fixture, RedisServer redis, Style style) implements Store {
+public record ScriptStore(Fixture fixture, RedisServer redis, Style style) implements Store {
 
     private static final String COMPARE_AND_SET = """
             local current = redis.call('GET', KEYS[1]) or ''
@@ -29,7 +29,8 @@ record ScriptStore(Fixture fixture, RedisServer redis, Style style) implements S
     private static final String APPEND = "redis.call('XADD', KEYS[2], '*', 'state', ARGV[2])\n";
     private static final String PUBLISH = "redis.call('PUBLISH', KEYS[1], ARGV[2])";
 
-    private enum Style {
+    /** The way in which a node learns the current state. */
+    public enum Style {
         /** Reads the state before each attempt, which takes a second round trip. */
         READING,
 
@@ -37,11 +38,13 @@ record ScriptStore(Fixture fixture, RedisServer redis, Style style) implements S
         PUBLISHING
     }
 
-    static Store reading(Fixture fixture) {
+    /** Starts a server for nodes that read before each attempt. */
+    public static Store reading(Fixture fixture) {
         return new ScriptStore(fixture, fixture.startRedis(), Style.READING);
     }
 
-    static Store publishing(Fixture fixture) {
+    /** Starts a server for nodes that publish each state. */
+    public static Store publishing(Fixture fixture) {
         return new ScriptStore(fixture, fixture.startRedis(), Style.PUBLISHING);
     }
 

@@ -22,7 +22,8 @@ public record ServiceStore(Supplier<SyncService> services) implements Store {
         return new ServiceStore(() -> service);
     }
 
-    static Store onRedis(Fixture fixture) {
+    /** Starts a Redis server for the nodes. */
+    public static Store onRedis(Fixture fixture) {
         RedisServer redis = fixture.startRedis();
         return new ServiceStore(() -> fixture.service(fixture.backend(redis)));
     }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** The workloads that run on any {@link Store}. */
 public final class StateWorkloads {
 
-    static final String TOPIC = "app_state";
+    /** The topic of the workloads that have only one. */
+    public static final String TOPIC = "app_state";
 
     private StateWorkloads() {}
 

@@ -1,0 +1,71 @@
+package io.distsync.benchmarks.fleet;
+
+import io.distsync.SyncService;
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.state.KafkaStore;
+import io.distsync.benchmarks.state.ScriptStore;
+import io.distsync.benchmarks.state.ServiceStore;
+import io.distsync.benchmarks.state.Store;
+import io.distsync.testsupport.redis.RedisServer;
+import io.lettuce.core.api.sync.RedisCommands;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The fleets of Redis mode and Kafka mode. */
+public final class RedisFleets {
+
+    private RedisFleets() {}
+
+    /** Returns the comparisons of Redis mode in the order of the table. */
+    public static List<Comparison> all(Mode mode) {
+        return List.of(
+                mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(Workload.state(), 100, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(
+                        Workload.counter(),
+                        1,
+                        fleet -> Counters.of(fleet, services(fleet)),
+                        "INCRBY",
+                        RedisFleets::counters),
+                mode.compare(
+                        Workload.event(),
+                        100,
+                        fleet -> EventStream.store(fleet, services(fleet)),
+                        "XADD and PUBLISH",
+                        ScriptStore::publishing),
+                mode.compare(Workload.connecting(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading));
+    }
+
+    /** Returns the comparisons of Kafka mode. Only the connections to Redis pass the proxy. */
+    public static List<Comparison> withKafka(Mode mode) {
+        return List.of(
+                mode.compare(Workload.quiet(), 3, KafkaStore::service, "script and send", KafkaStore::script),
+                mode.compare(Workload.state(), 30, KafkaStore::service, "script and send", KafkaStore::script),
+                mode.compare(
+                        Workload.counter(),
+                        1,
+                        fleet -> Counters.of(fleet, KafkaStore.services(fleet)),
+                        "INCRBY",
+                        RedisFleets::counters),
+                mode.compare(
+                        Workload.event(),
+                        30,
+                        fleet -> EventStream.store(fleet, KafkaStore.services(fleet)),
+                        "script and send",
+                        KafkaStore::script));
+    }
+
+    private static Supplier<SyncService> services(Fleet fleet) {
+        RedisServer redis = fleet.startRedis();
+        return () -> fleet.service(fleet.backend(redis));
+    }
+
+    private static Store counters(Fleet fleet) {
+        RedisServer redis = fleet.startRedis();
+        return new Counters(() -> {
+            RedisCommands<String, String> commands =
+                    fleet.lettuce(redis).connect().sync();
+            return delta -> commands.incrby("visits", delta);
+        });
+    }
+}
