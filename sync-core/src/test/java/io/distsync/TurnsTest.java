@@ -220,6 +220,32 @@ class TurnsTest {
         assertThat(commits).hasValue(2);
     }
 
+    @Test
+    @DisplayName("S38: a write whose turn has started precedes the writes that are queued on its node")
+    void turnDoesNotWaitForABacklog() {
+        SyncService node = open();
+        join(turns.request(RIVAL));
+        Together.Running<Versioned<Counter>> waiting = startUpdate(node);
+        eventually(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        Gate gate = new Gate();
+        Together.start(
+                "slow",
+                () -> node.map(TOPIC).update("slow", state -> {
+                    gate.pass();
+                    return state;
+                }));
+        gate.awaitArrival();
+        var backlog = node.map(TOPIC).putAsync("cold", Counter.ZERO);
+
+        turns.leave(RIVAL);
+        eventually(() -> assertThat(node.status().topics().get(0).pendingUpdates())
+                .as("the returned write counts twice")
+                .isEqualTo(4));
+        gate.open();
+
+        assertThat(waiting.result().version()).isLessThan(join(backlog).version());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 40})
     @DisplayName(

@@ -50,11 +50,13 @@ public final class CombiningLock<R extends CombiningLock.Request> {
 
     private static final VarHandle STATE;
     private static final VarHandle QUEUE;
+    private static final VarHandle REQUEUED;
 
     static {
         try {
             STATE = MethodHandles.lookup().findVarHandle(CombiningLock.class, "state", int.class);
             QUEUE = MethodHandles.lookup().findVarHandle(CombiningLock.class, "queue", ConcurrentLinkedQueue.class);
+            REQUEUED = MethodHandles.lookup().findVarHandle(CombiningLock.class, "requeued", Deque.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -63,7 +65,7 @@ public final class CombiningLock<R extends CombiningLock.Request> {
     private volatile int state;
     private volatile @Nullable ConcurrentLinkedQueue<R> queue;
 
-    /** Requests that the combiner has put back. They precede the queue. */
+    /** Requests that have been put back. They precede the queue. */
     private volatile @Nullable Deque<R> requeued;
 
     /** Only a hint for spinning threads, so they read it without synchronization. */
@@ -116,6 +118,19 @@ public final class CombiningLock<R extends CombiningLock.Request> {
         return acquire();
     }
 
+    /** Works like {@link #enqueueAndTryLock}, but only the requests that were put back earlier precede this one. */
+    public boolean requeueAndTryLock(R request) {
+        front().addLast(request);
+        return acquire();
+    }
+
+    private Deque<R> front() {
+        if (requeued == null) {
+            REQUEUED.compareAndSet(this, null, new ConcurrentLinkedDeque<R>());
+        }
+        return Objects.requireNonNull(requeued);
+    }
+
     private boolean acquire() {
         return state == FREE && STATE.compareAndSet(this, FREE, HELD);
     }
@@ -158,11 +173,7 @@ public final class CombiningLock<R extends CombiningLock.Request> {
 
     /** Puts requests back at the front of the queue, in the given order. */
     public void requeue(List<R> requests) {
-        Deque<R> front = requeued;
-        if (front == null) {
-            front = new ConcurrentLinkedDeque<>();
-            requeued = front;
-        }
+        Deque<R> front = front();
         for (int i = requests.size() - 1; i >= 0; i--) {
             front.addFirst(requests.get(i));
         }

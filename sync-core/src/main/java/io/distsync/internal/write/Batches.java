@@ -25,9 +25,12 @@ final class Batches {
         }
         List<WriteOperation<T, ?>> extended = new ArrayList<>(batch);
         while (extended.size() < Limits.MAX_MUTATIONS) {
-            WriteOperation<T, ?> next = queue.peek();
-            next = next != null && next.sharesCommit() ? queue.poll() : null;
+            WriteOperation<T, ?> next = queue.poll();
             if (next == null) {
+                break;
+            }
+            if (!next.sharesCommit()) {
+                queue.requeue(List.of(next));
                 break;
             }
             extended.add(next);

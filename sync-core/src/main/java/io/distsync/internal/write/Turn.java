@@ -74,7 +74,7 @@ final class Turn<T> {
                 start(Optional.empty());
             } else if (entries.isPresent()) {
                 start(entries);
-            } else if (writes.stream().allMatch(Operation::isDone)) {
+            } else if (!isNeeded()) {
                 leave();
             } else if (!started.isDone()) {
                 var unusedAgain = await();
@@ -109,13 +109,19 @@ final class Turn<T> {
         }
     }
 
-    /** Ends the turn, which needs no request if the commit has used it. */
+    /** Ends the turn if the commit has used it. The store has then removed the place, unless it had never granted the turn. */
     void afterCommit(Commit commit) {
-        if (entries().isPresent() && !Collections.disjoint(keys, commit.keys())) {
-            ended = true;
-        } else {
-            leave();
+        if (!Collections.disjoint(keys, commit.keys())) {
+            if (entries().isPresent()) {
+                ended = true;
+            } else {
+                leave();
+            }
         }
+    }
+
+    boolean isNeeded() {
+        return !ended && !writes.stream().allMatch(Operation::isDone);
     }
 
     void leave() {

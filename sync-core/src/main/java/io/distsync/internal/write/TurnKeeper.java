@@ -26,7 +26,7 @@ final class TurnKeeper<T> {
 
     /*
      * Order. A blocking call is concurrent with all later calls, so it steps aside, and the pipeline continues with other keys.
-     * When its turn starts, it enters the queue again and brings along the calls that have joined it. An asynchronous call must
+     * When its turn starts, it returns to the front of the queue and brings along the calls that have joined it. An asynchronous call must
      * precede all later calls (S33), so its whole batch waits in line, with one place for all its keys.
      *
      * Cycles. A node that cannot commit must not wait for one turn while it occupies another. A batch that waits in line
@@ -54,7 +54,7 @@ final class TurnKeeper<T> {
     /** The contended keys that this node has written out of turn since its last turn. */
     private final Set<String> overtaken = new HashSet<>();
 
-    /** The turns of the current attempt. */
+    /** The turns that have started, and that of a batch that waits in line. */
     private volatile List<Turn<T>> held = List.of();
 
     /** @param resubmit queues a write again, from any thread */
@@ -198,7 +198,7 @@ final class TurnKeeper<T> {
             turn.leave();
         }
         List<WriteOperation<T, ?>> batch = withReturnedWrites(Batches.extend(given, lock));
-        release();
+        held.forEach(Turn::leave);
         Turn<T> turn = newTurn(store, batch);
         held = List.of(turn);
         client.recordContention();
@@ -278,11 +278,11 @@ final class TurnKeeper<T> {
         }
     }
 
-    /** Ends the turns of the current attempt. */
+    /** Ends the turns of the current attempt, unless their writes did not fit into its commit. */
     void release() {
         if (!held.isEmpty()) {
-            held.forEach(Turn::leave);
-            held = List.of();
+            held.stream().filter(turn -> !turn.isNeeded()).forEach(Turn::leave);
+            held = held.stream().filter(turn -> !turn.hasEnded()).toList();
         }
     }
 

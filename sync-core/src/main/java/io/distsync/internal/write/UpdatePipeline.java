@@ -99,7 +99,7 @@ final class UpdatePipeline<T> {
 
     /** Queues a write that has waited for its turn. The current thread may belong to a client library, so it never combines. */
     private void resubmit(WriteOperation<T, ?> operation) {
-        if (lock.enqueueAndTryLock(operation)) {
+        if (lock.requeueAndTryLock(operation)) {
             lock.transfer(() -> Batches.handOff(
                     List.<WriteOperation<T, ?>>of(operation), client.context().dispatcher(), this::drain));
         }
