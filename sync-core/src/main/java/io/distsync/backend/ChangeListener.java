@@ -33,4 +33,14 @@ public interface ChangeListener {
 
     /** Receives the new state of the feed. */
     void onState(FeedState state);
+
+    /**
+     * Returns whether this listener would read the entries that the next changes of a keys-only log name. A feed that has to fetch
+     * the log anyway may then add to a write the payload that its entry still has. Any thread may call this method at any time.
+     *
+     * @since 0.3.0
+     */
+    default boolean wantsPayloads() {
+        return false;
+    }
 }

@@ -16,7 +16,6 @@ import io.distsync.event.internal.format.EventId;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.read.AppendWatch;
 import io.distsync.event.internal.read.Positions;
-import io.distsync.event.internal.read.StreamWatch;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -43,7 +42,7 @@ final class EventLog<E> {
     /** Appends are traced. The topic's listener only wakes readers, and would start a trace per commit. */
     static final TopicOwner OWNER = TopicOwner.declare("events:", Trait.UNTRACED_LISTENERS);
 
-    /** The topic's log only wakes readers and recognises resent commits. The events do not depend on it. */
+    /** The topic's log only announces new chunks and recognises resent commits. The events do not depend on it. */
     private static final TopicOptions.Retention RETENTION = TopicOptions.Retention.changes(20_000);
 
     private static final long DEFAULT_CAPACITY = Math.min(Runtime.getRuntime().maxMemory() / 4, 256L << 20);
@@ -63,7 +62,7 @@ final class EventLog<E> {
     private final EventWork work;
     private final Appender appender;
     private final AppendWatch watch;
-    private final StreamWatch streamWatch;
+
     private final UUID firstId;
     private final AtomicLong generatedIds;
     private volatile boolean closed;
@@ -90,8 +89,7 @@ final class EventLog<E> {
                 new Callbacks(Callbacks.limitedPool("distsync-events-read", READ_THREADS), runtime.scheduler());
         this.appender = new Appender(
                 name, topic, this.maxBytes, LeaseOptions.lease("receipt", idempotencyWindow), runtime.callbacks());
-        this.watch = new AppendWatch(topic);
-        this.streamWatch = new StreamWatch(topic.map(), readThreads);
+        this.watch = new AppendWatch(topic, readThreads);
         this.idempotencyWindow = idempotencyWindow;
         this.work = new EventWork(() -> HandlerStart.now(this));
         this.firstId = UUID.randomUUID();
@@ -114,7 +112,6 @@ final class EventLog<E> {
         this.readThreads = shared.readThreads;
         this.appender = new Appender(name, joined, maxBytes, LeaseOptions.ttl(shared.idempotencyWindow), Runnable::run);
         this.watch = shared.watch;
-        this.streamWatch = shared.streamWatch;
         this.idempotencyWindow = shared.idempotencyWindow;
         this.work = shared.work;
         this.firstId = shared.firstId;
@@ -281,14 +278,10 @@ final class EventLog<E> {
         return work;
     }
 
-    StreamWatch streamWatch() {
-        return streamWatch;
-    }
-
     /** Returns the watch, and starts it unless the event store is closed. */
     synchronized AppendWatch watch() {
         if (!isClosed()) {
-            watch.start();
+            watch.startSoon();
         }
         return watch;
     }

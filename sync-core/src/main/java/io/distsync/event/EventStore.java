@@ -313,7 +313,7 @@ public final class EventStore<E> implements AutoCloseable {
         Objects.requireNonNull(after, "after");
         log.check(filter);
         return subscriber ->
-                new EventSubscription<>(log, new StoreCursor(log.map(), after), null, filter).start(subscriber);
+                new EventSubscription<>(log, new StoreCursor(log.map(), after), null, filter, subscriber).start();
     }
 
     /** Returns a {@linkplain #publisher(Version) publisher} of one stream's events after the given number. Its subscribers read only when that stream changes. */
@@ -325,7 +325,7 @@ public final class EventStore<E> implements AutoCloseable {
     public Flow.Publisher<RecordedEvent<E>> publisher(String stream, long after, EventFilter filter) {
         Supplier<Cursor> cursors = streamCursors(stream, after);
         log.check(filter);
-        return subscriber -> new EventSubscription<>(log, cursors.get(), stream, filter).start(subscriber);
+        return subscriber -> new EventSubscription<>(log, cursors.get(), stream, filter, subscriber).start();
     }
 
     private Supplier<Cursor> streamCursors(String stream, long after) {

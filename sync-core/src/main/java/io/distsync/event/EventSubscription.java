@@ -4,6 +4,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.read.Cursor;
+import io.distsync.event.internal.read.Inbox;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.recipe.Callbacks;
@@ -30,7 +31,7 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
 
     private final EventLog<E> events;
     private final Cursor cursor;
-    private final @Nullable String stream;
+    private final Inbox inbox;
     private final EventFilter filter;
     private final Queue<StoredEvent> page = new ArrayDeque<>();
     private final AtomicLong demand = new AtomicLong();
@@ -42,21 +43,24 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
     private int retries;
 
     /** @param stream the only stream that the cursor reads, or {@code null} if it reads all streams */
-    EventSubscription(EventLog<E> events, Cursor cursor, @Nullable String stream, EventFilter filter) {
+    EventSubscription(
+            EventLog<E> events,
+            Cursor cursor,
+            @Nullable String stream,
+            EventFilter filter,
+            Flow.Subscriber<? super RecordedEvent<E>> subscriber) {
+        this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
         this.events = events;
         this.cursor = cursor;
-        this.stream = stream;
+        this.inbox = events.watch().open(stream, this::wake);
         this.filter = filter;
     }
 
-    void start(Flow.Subscriber<? super RecordedEvent<E>> target) {
-        subscriber = Objects.requireNonNull(target, "subscriber");
+    void start() {
+        Flow.Subscriber<? super RecordedEvent<E>> target = Objects.requireNonNull(subscriber);
         Subscription worker = events.work().register(this);
-        Subscription changes = stream == null
-                ? events.watch().onAppend(this::wake)
-                : events.streamWatch().onChange(stream, this::wake);
         registrations = () -> {
-            changes.close();
+            inbox.close();
             worker.close();
         };
         guarded(() -> target.onSubscribe(this));
@@ -102,6 +106,8 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
             wake(); // A suspension has interrupted this page, so the next turn must read.
         } else if (mayDeliver() && demand.get() > 0) {
             guarded(this::read);
+        } else if (!inbox.isEmpty()) {
+            inbox.discard(); // The events may be erased before the subscriber asks for them.
         }
         if (events.isClosed() || (!events.work().isSuspended() && (failure != null || !page.isEmpty()))) {
             events.threads().execute(() -> {
@@ -131,10 +137,7 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
 
     private void read() {
         try {
-            if (stream != null) {
-                events.streamWatch().start();
-            }
-            cursor.next((int) Math.min(demand.get(), StoreCursor.MAX_PAGE_EVENTS)).stream()
+            inbox.next(cursor, (int) Math.min(demand.get(), StoreCursor.MAX_PAGE_EVENTS)).stream()
                     .filter(event -> events.mayAccept(event, filter))
                     .forEach(page::add);
             retries = 0;

@@ -4,6 +4,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.Inbox;
 import io.distsync.event.internal.read.Receipt;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.log.LogEvent;
@@ -39,6 +40,7 @@ final class GenerationWriter<E> {
     private final Consumer<Progress> store;
     private final Deque<List<StoredEvent>> batches = new ArrayDeque<>();
     private StoreCursor cursor;
+    private @Nullable Inbox inbox;
     private Checkpoint checkpoint;
     private Progress progress;
     private @Nullable FailedEvent suspect;
@@ -80,6 +82,11 @@ final class GenerationWriter<E> {
         return needsAllEvents
                 ? StoreCursor.strict(definition.events().map(), checkpoint.position())
                 : new StoreCursor(definition.events().map(), checkpoint.position());
+    }
+
+    /** Takes new events from the inbox. A generation that must catch up with another needs the true end of the store instead. */
+    void follow(Inbox value) {
+        inbox = value;
     }
 
     Progress progress() {
@@ -156,7 +163,8 @@ final class GenerationWriter<E> {
     }
 
     private List<StoredEvent> readPage() throws SQLException {
-        List<StoredEvent> page = cursor.next(suspect == null ? StoreCursor.MAX_PAGE_EVENTS : 1);
+        int limit = suspect == null ? StoreCursor.MAX_PAGE_EVENTS : 1;
+        List<StoredEvent> page = inbox == null ? cursor.next(limit) : inbox.next(cursor, limit);
         if (page.isEmpty() && cursor.position().isNewerThan(checkpoint.position())) {
             apply(List.of(), checkpoint.at(cursor.position())); // All events were trimmed before the start.
         }

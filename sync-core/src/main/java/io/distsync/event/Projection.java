@@ -83,7 +83,7 @@ public final class Projection implements EventConsumer {
         }
         Runner runner = new Runner(definition.inContainer(), elections);
         resources.push(control.follow(runner::onRoleChanged));
-        resources.push(definition.events().watch().onAppend(control::wake));
+        resources.push(definition.events().watch().open(null, control::wake));
         if (definition.model().isShared()) {
             views = (definition.version() == 1
                             ? Stream.of(definition.election())

@@ -3,6 +3,7 @@ package io.distsync.event;
 import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
+import io.distsync.event.internal.read.Inbox;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
@@ -53,8 +54,8 @@ final class Projector<E> implements Runnable {
     @Override
     public void run() {
         while (tenure.isValid()) {
-            try {
-                runUntilCommand();
+            try (Inbox inbox = definition.events().watch().open(null, control::wake)) {
+                runUntilCommand(inbox);
             } catch (Throwable e) { // Even after an Error, this node holds the term and must report the problem.
                 onOutage(e);
             }
@@ -63,19 +64,20 @@ final class Projector<E> implements Runnable {
     }
 
     /** Returns when the commands change, a rebuild finishes or the term ends. */
-    private void runUntilCommand() throws SQLException {
+    private void runUntilCommand(Inbox inbox) throws SQLException {
         Commands commands = takeOver();
         if (commands == null) {
             return;
         }
         GenerationWriter<E> active = writer(report.active(), commands);
+        active.follow(inbox);
         GenerationWriter<E> rebuild = report.rebuild() == null ? null : writer(report.rebuild(), commands);
         if (!commands.stopped() && commands.parkedRetries() != report.parkedRetries()) {
             active.retryParked();
             store(report.with(active.progress()).withParkedRetries(commands.parkedRetries()));
         }
         while (tenure.isValid() && !control.takeCommandsChanged()) {
-            verifyIfDue(active);
+            verifyIfDue(active, inbox);
             boolean hasMore = !commands.stopped() && active.step();
             if (!commands.stopped() && rebuild != null) {
                 hasMore |= rebuild.step();
@@ -164,7 +166,7 @@ final class Projector<E> implements Runnable {
     }
 
     /** A failover of the read model can undo an activation or the last batch, and no further event may reveal that. */
-    private void verifyIfDue(GenerationWriter<E> active) throws SQLException {
+    private void verifyIfDue(GenerationWriter<E> active, Inbox inbox) throws SQLException {
         if (time.nanos() - verifiedAtNanos < POLL_INTERVAL.toNanos()) {
             return;
         }
@@ -174,6 +176,7 @@ final class Projector<E> implements Runnable {
                     "the read model of projection " + definition + " has another active generation");
         }
         active.verifyCheckpoint();
+        inbox.discard();
         if (definition.isHandler()) {
             active.discardPage(); // A slow handler must not receive an event long after it was erased.
         }

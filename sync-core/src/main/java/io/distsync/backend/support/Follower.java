@@ -88,6 +88,7 @@ public final class Follower implements Subscription {
     }
 
     private final Version startPosition;
+    private final ChangeListener listener;
     private final SubscriptionProtocol protocol;
     private final Mailbox mailbox;
     private final Queue<Runnable> steps = new ArrayDeque<>(2);
@@ -126,6 +127,7 @@ public final class Follower implements Subscription {
             int pageSize) {
         var source = new SubscriptionProtocol.Source(Text.printable(TopicName.given(topic)), state, history, pageSize);
         this.startPosition = Objects.requireNonNull(after, "after");
+        this.listener = listener;
         this.protocol = new SubscriptionProtocol(source, scope, listener, this::addStep, scheduler);
         this.mailbox = Mailbox.direct(protocol::recover);
     }
@@ -179,6 +181,15 @@ public final class Follower implements Subscription {
                 protocol.sequencer().verify();
             });
         }
+    }
+
+    /**
+     * Returns the listener's answer to {@link ChangeListener#wantsPayloads()}.
+     *
+     * @since 0.3.0
+     */
+    public boolean wantsPayloads() {
+        return listener.wantsPayloads();
     }
 
     /** Accepts a whole commit that does not link to the previous commit of the feed. */

@@ -13,6 +13,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.context.UndecodableValues;
+import io.distsync.internal.value.PayloadDemand;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,6 +40,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     private final Consumer<AutoCloseable> onClose;
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
+    private final PayloadDemand demand;
     private List<MapItem.Stored<V>> snapshotEntries = new ArrayList<>();
     private List<Throwable> snapshotErrors = new ArrayList<>(0);
     private Set<String> undecodableKeys = new HashSet<>(0);
@@ -60,6 +62,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         this.scope = scope;
         this.position = after;
         this.onClose = onClose;
+        this.demand = listener instanceof PayloadDemand own ? own : () -> false;
         this.items = new Broadcast<>(context.settings().listenerBuffer());
         Broadcast.Cursor<MapItem<V>> cursor = items.cursor();
         this.task = new MapListenerTask<>(
@@ -162,6 +165,11 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     @Override
     public synchronized void onState(FeedState state) {
         items.publish(new MapItem.State<>(state));
+    }
+
+    @Override
+    public boolean wantsPayloads() {
+        return demand.wantsPayloads();
     }
 
     @Override

@@ -113,6 +113,9 @@ interface Dialect {
 
     History history(Connection connection, String topic, Version after, int limit) throws SQLException;
 
+    /** Reads the log, and completes the writes of a keys-only log with the payloads that their entries still have. */
+    History historyWithPayloads(Connection connection, String topic, Version after, int limit) throws SQLException;
+
     /** Renews leases without locking a head. Only a call for a single lease waits for a commit. */
     List<Renewal> renew(Connection connection, List<Lease> leases, Locking locking) throws SQLException;
 

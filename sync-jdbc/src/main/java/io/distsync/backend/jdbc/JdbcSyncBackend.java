@@ -262,7 +262,12 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         monitor.start();
         TopicFeed.Source source = new TopicFeed.Source(
                 () -> readForFollower(() -> read(topic, Selection.none())),
-                (after, limit) -> history(topic, after, limit));
+                (after, limit) -> history(topic, after, limit),
+                (after, limit) -> workers.submit(
+                        "the read of the log of topic '" + topic + "'",
+                        Workers.Effect.NONE,
+                        (dialect, connection) ->
+                                dialect.historyWithPayloads(connection, settings.stored(topic), after, limit)));
         return feeds.attach(settings.stored(topic), scope, follower, source);
     }
 

@@ -49,6 +49,19 @@ final class PostgresDialect implements Dialect {
                     WHERE datname = current_database()) || ' transactions' AS "oldestSnapshotAge"
             """;
 
+    /** The first two columns hide those of the function. A payload may use an equal share of the page's size. */
+    private static final String HISTORY_WITH_PAYLOADS = """
+            SELECT true AS log_payloads, coalesce(h.payloads, ARRAY(
+                SELECT (
+                    SELECT e.payload FROM {schema}.sync_entry e
+                    WHERE e.topic = p.topic AND e.key = k.key AND e.revision <= h.revision
+                        AND substr(h.kinds, k.i::integer, 1) = 'p' AND cardinality(array_positions(h.keys, k.key)) = 1
+                        AND octet_length(e.payload) * (h.bounds[2] - p.after) <= p.bytes)
+                FROM unnest(h.keys) WITH ORDINALITY AS k (key, i) ORDER BY k.i)) AS payloads, h.*
+            FROM (VALUES (?::text, ?::bigint, ?::integer, ?::integer)) AS p (topic, after, changes, bytes),
+                {schema}.sync_history(p.topic, p.after, p.changes, p.bytes) h
+            """;
+
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
 
@@ -73,6 +86,7 @@ final class PostgresDialect implements Dialect {
     private final PostgresCommit commit;
     private final PlaceTable places;
     private final String history;
+    private final String historyWithPayloads;
     private final String renew;
     private final String lock;
     private final String raiseFence;
@@ -95,6 +109,7 @@ final class PostgresDialect implements Dialect {
         this.commit = new PostgresCommit(this, call -> call);
         this.places = new PostgresPlaces(this);
         this.history = callOf("sync_history", 4);
+        this.historyWithPayloads = HISTORY_WITH_PAYLOADS.replace("{schema}", PostgresSchema.quote(schema));
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
         this.raiseFence = callOf("sync_raise_fence", 6);
@@ -136,9 +151,20 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public History history(Connection connection, String topic, Version after, int limit) throws SQLException {
+        return readLog(connection, history, topic, after, limit);
+    }
+
+    @Override
+    public History historyWithPayloads(Connection connection, String topic, Version after, int limit)
+            throws SQLException {
+        return readLog(connection, historyWithPayloads, topic, after, limit);
+    }
+
+    private History readLog(Connection connection, String query, String topic, Version after, int limit)
+            throws SQLException {
         return call(
                 connection,
-                history,
+                query,
                 false,
                 arguments -> arguments
                         .text(topic)

@@ -7,6 +7,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.version.Version;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -30,7 +31,7 @@ final class TopicFeed {
      */
 
     /** The read access to the topic. */
-    record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log) {}
+    record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log, Follower.LogReader logWithPayloads) {}
 
     private static final int PAGE_SIZE = 1_000;
 
@@ -156,7 +157,7 @@ final class TopicFeed {
     }
 
     private void read(Version after) {
-        await(source.log().history(after, PAGE_SIZE), history -> {
+        await(log().history(after, PAGE_SIZE), history -> {
             if (history instanceof History.Changes page) {
                 deliverAll(page.changes());
                 announce(page.head());
@@ -168,6 +169,13 @@ final class TopicFeed {
                 position = null;
             }
         });
+    }
+
+    /** The followers share the changes, so all of them must want the payloads of a keys-only log. */
+    private Follower.LogReader log() {
+        List<Follower> all = new ArrayList<>();
+        followers.forEach(all::add);
+        return all.stream().allMatch(Follower::wantsPayloads) ? source.logWithPayloads() : source.log();
     }
 
     /** Passes the result of a read to the handler, or {@code null} if the read fails. */

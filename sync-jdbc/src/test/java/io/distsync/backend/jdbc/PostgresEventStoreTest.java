@@ -1,18 +1,28 @@
 package io.distsync.backend.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.History;
 import io.distsync.event.Aggregates;
 import io.distsync.event.Decider;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
+import io.distsync.event.ReadingFleet;
+import io.distsync.testsupport.net.CountingProxy;
+import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +62,36 @@ class PostgresEventStoreTest {
 
         assertThat(events.maxBytes()).isEqualTo(Long.MAX_VALUE);
         await().until(() -> events.bytes() > 1L << 50);
+    }
+
+    @Test
+    void anEventCostsOneStatementPerNode() {
+        try (CountingProxy proxy = CountingProxy.to(server.port(), Protocol.POSTGRES);
+                ReadingFleet fleet = new ReadingFleet(
+                        store.builder(server.port()).build(),
+                        () -> store.builder(proxy.port()).build())) {
+            fleet.assertOneReadPerNodeAndCommit(
+                    () -> proxy.traffic().calls("sync_read") + proxy.traffic().calls("sync_history"));
+        }
+    }
+
+    @Test
+    void theFeedReceivesOnlyPayloadsThatAreStillStored() throws SQLException {
+        SyncMap<String> map = service.map(Topic.of("texts", String.class).withKeysOnlyLog());
+        map.commit(commit -> commit.put("a", "replaced").put("b", "deleted").put("c", "kept"));
+        map.commit(commit -> commit.put("a", "first").put("a", "second").delete("b"));
+
+        try (Connection connection = store.connect()) {
+            History history = new PostgresDialect(store.schema(), 1, true, false)
+                    .historyWithPayloads(connection, "texts", Version.ABSENT, 100);
+
+            assertThat(((History.Changes) history).changes())
+                    .hasSize(6)
+                    .filteredOn(change -> change.payload() != null)
+                    .extracting(change ->
+                            new String(requireNonNull(change.payload()).bytes(), UTF_8))
+                    .containsExactly("\"kept\"");
+        }
     }
 
     @Test

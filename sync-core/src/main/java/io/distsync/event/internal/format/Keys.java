@@ -77,6 +77,11 @@ public final class Keys {
         return key.startsWith(COHORTS);
     }
 
+    /** Returns whether this is the key of a chunk or of a pointer. */
+    public static boolean mayBeChunk(String key) {
+        return key.startsWith(STREAMS) || isSharedChunk(key);
+    }
+
     public static boolean isSharedChunk(String key) {
         return isOfCohort(key) && key.contains("/") && !key.equals(seal(cohortOf(key)));
     }

@@ -23,7 +23,8 @@ public record Totals(long appendedBytes, long freedBytes, long lastRevision) {
             totals = switch (entry.key()) {
                 case Keys.APPENDED -> totals.afterAppend(entry.versioned());
                 case Keys.TRIMMED -> totals.less(TrimMark.of(entry.versioned()).freedBytes());
-                default -> totals.less(-Binary.sum(entry.value()));
+                case Keys.RESIZED -> totals.less(-Binary.sum(entry.value()));
+                default -> totals;
             };
         }
         return totals;

@@ -27,7 +27,7 @@ public final class StoreCursor implements Cursor {
     // Small pages keep the other clients of a Redis server responsive.
     public static final int MAX_PAGE_EVENTS = 500;
     private static final int MAX_PAGE_CHUNKS = 250;
-    private static final int MAX_PAGE_BYTES = 256 * 1024;
+    static final int MAX_PAGE_BYTES = 256 * 1024;
     private static final int MAX_INDEX_ENTRIES = 64;
 
     private final SyncMap<byte[]> map;
@@ -91,7 +91,17 @@ public final class StoreCursor implements Cursor {
         return atEnd;
     }
 
-    /** Returns the position after which the next read starts. */
+    @Override
+    public boolean tryPass(StoredEvent event, boolean last) {
+        atOldest = false;
+        position = event.position();
+        anchor = null;
+        ahead.clear();
+        atEnd = last;
+        return true;
+    }
+
+    @Override
     public Version position() {
         return position;
     }

@@ -78,6 +78,19 @@ public final class StreamCursor implements Cursor {
         return sawTombstone;
     }
 
+    @Override
+    public boolean tryPass(StoredEvent event, boolean last) {
+        if (event.number() != number + 1) {
+            return false;
+        }
+        number++;
+        position = event.position();
+        anchor = null;
+        atEnd = last;
+        return true;
+    }
+
+    @Override
     public Version position() {
         return position;
     }
