@@ -33,7 +33,8 @@ public final class RedisFleets {
                         fleet -> EventStream.store(fleet, services(fleet)),
                         "XADD and PUBLISH",
                         ScriptStore::publishing),
-                mode.compare(Workload.connecting(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading));
+                mode.compare(Workload.connecting(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(Workload.idle(), 30, ServiceStore::onRedis, "SUBSCRIBE", ScriptStore::publishing));
     }
 
     /** Returns the comparisons of Kafka mode. Only the connections to Redis pass the proxy. */
