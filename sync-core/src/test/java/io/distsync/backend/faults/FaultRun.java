@@ -153,7 +153,7 @@ final class FaultRun implements AutoCloseable {
 
     // --- load -------------------------------------------------------------------------------------------------------
 
-    /** Starts the workers and waits until every node has written. */
+    /** Starts the workers and waits until every node has written, and the nodes take turns. */
     void start() {
         var unused = pacer.scheduleAtFixedRate(
                 () -> permits.release(
@@ -170,6 +170,19 @@ final class FaultRun implements AutoCloseable {
             }
         }
         awaitEachNode(20);
+        awaitTurnAfter(0);
+    }
+
+    long turns() {
+        return nodes.stream().mapToLong(Node::turns).sum();
+    }
+
+    /** Waits until the nodes have taken more than the given number of turns, if the store has turns. */
+    void awaitTurnAfter(long taken) {
+        await("the nodes take turns")
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> turns() > taken || nodes.get(0).backend().turns().isEmpty());
     }
 
     /** Waits for the given number of further acknowledged writes. */

@@ -94,9 +94,11 @@ abstract class FaultTestBase {
             return;
         }
         if (run.isRunning()) {
+            long turns = run.turns();
             run.awaitEachNode(30);
+            run.awaitTurnAfter(turns);
         }
-        log.info("{}", GuaranteeChecker.check(run, impact));
+        log.info("{}; {} turns", GuaranteeChecker.check(run, impact), run.turns());
         checkBackendGuarantees(run, impact);
         run.close();
         eventually().untilAsserted(() -> assertThat(run.store().clients()).isEmpty());

@@ -35,6 +35,7 @@ final class Node {
     private final SyncBackend backend;
     private final SyncService service;
     private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong turns = new AtomicLong();
     private final Map<String, Topic<Ledger>> topics = new LinkedHashMap<>();
     private final Map<String, DistributedSync<Ledger>> handles = new LinkedHashMap<>();
     private final Map<String, List<StateRecorder>> recorders = new LinkedHashMap<>();
@@ -46,7 +47,8 @@ final class Node {
         this.name = name;
         this.proxy = proxy;
         this.backend = backend;
-        service = SyncService.builder(nothingLeftBehind.watch(backend))
+        service = SyncService.builder(
+                        nothingLeftBehind.watch(ObservedTurns.of(backend, topic -> turns.incrementAndGet())))
                 .name(name)
                 .timeout(settings.timeout())
                 .defaultRetention(settings.retention())
@@ -100,6 +102,11 @@ final class Node {
 
     long acknowledged() {
         return acknowledged.get();
+    }
+
+    /** Returns the number of turns that the store has granted to this node. */
+    long turns() {
+        return turns.get();
     }
 
     void countAcknowledged() {

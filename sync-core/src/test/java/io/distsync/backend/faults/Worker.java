@@ -20,9 +20,13 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 
 /** A worker that makes random calls on one node, one at a time, until its {@link FaultRun} stops. */
 final class Worker implements Runnable {
+
+    /** Makes the updates of different nodes overlap on a fast machine too, so that the nodes take turns. */
+    private static final long FUNCTION_NANOS = Duration.ofMillis(1).toNanos();
 
     private final FaultRun run;
     private final Node node;
@@ -88,8 +92,10 @@ final class Worker implements Runnable {
         try {
             Topic<Ledger> type = node.topic(topic);
             if (input instanceof Input.Update update) {
-                Versioned<Ledger> after =
-                        node.service().optimisticUpdate(type, state -> state.plus(update.worker(), update.id()));
+                Versioned<Ledger> after = node.service().optimisticUpdate(type, state -> {
+                    LockSupport.parkNanos(FUNCTION_NANOS);
+                    return state.plus(update.worker(), update.id());
+                });
                 version = after.version();
                 output = stored(topic, after);
             } else if (input instanceof Input.Send send) {

@@ -41,14 +41,15 @@ final class ClusterWorkload implements AutoCloseable {
 
     /*
      * Threads. Each member has two writers, a reader and a sampler of its state. The reader has its own thread, so it
-     * still reads while the writers wait for a majority. The delay between calls keeps the history small.
+     * still reads while the writers wait for a majority. The calls start at a fixed rate. That keeps the history small,
+     * and makes the writers of all members collide, so that they take turns.
      * Two more threads make the calls of assertCallsFail(), which thus need not wait for earlier calls to time out.
      */
 
     private static final Logger log = LoggerFactory.getLogger(ClusterWorkload.class);
     private static final int TASKS_PER_MEMBER = 6;
-    private static final int CALL_DELAY_MILLIS = 200;
-    private static final int SAMPLE_DELAY_MILLIS = 500;
+    private static final int CALL_PERIOD_MILLIS = 200;
+    private static final int SAMPLE_PERIOD_MILLIS = 500;
 
     /** Releases may hash the same state differently, so only samples of the same release are comparable. */
     private record Position(Release release, long index) {}
@@ -69,10 +70,10 @@ final class ClusterWorkload implements AutoCloseable {
                 TASKS_PER_MEMBER * cluster.names().size());
 
         for (String member : cluster.names()) {
-            repeat(member, new Client(member, clients++)::write, CALL_DELAY_MILLIS);
-            repeat(member, new Client(member, clients++)::write, CALL_DELAY_MILLIS);
-            repeat(member, new Client(member, clients++)::read, CALL_DELAY_MILLIS);
-            repeat(member, () -> sample(member), SAMPLE_DELAY_MILLIS);
+            repeat(member, new Client(member, clients++)::write, CALL_PERIOD_MILLIS);
+            repeat(member, new Client(member, clients++)::write, CALL_PERIOD_MILLIS);
+            repeat(member, new Client(member, clients++)::read, CALL_PERIOD_MILLIS);
+            repeat(member, () -> sample(member), SAMPLE_PERIOD_MILLIS);
         }
     }
 
@@ -86,6 +87,13 @@ final class ClusterWorkload implements AutoCloseable {
         members.forEach(member -> eventually(member + " acknowledges writes")
                 .until(() ->
                         callsSince(start, member).filter(Call::isAcknowledged).count() >= 3));
+    }
+
+    /** Waits until the members have contended so much that one of them took a turn. */
+    void awaitTurn() {
+        eventually("the members take turns")
+                .until(() -> cluster.names().stream()
+                        .anyMatch(member -> cluster.on(member).hasHadTurn(topic)));
     }
 
     /** Waits for a read and a write on each member that began after this call, and asserts that all such calls fail. */
@@ -170,9 +178,9 @@ final class ClusterWorkload implements AutoCloseable {
                 .filter(call -> call.worker().equals(member) && call.operation().called() > start);
     }
 
-    private void repeat(String member, Runnable task, int delayMillis) {
-        var unused = threads.scheduleWithFixedDelay(
-                () -> runIfAlive(cluster.member(member), task), 0, delayMillis, TimeUnit.MILLISECONDS);
+    private void repeat(String member, Runnable task, int periodMillis) {
+        var unused = threads.scheduleAtFixedRate(
+                () -> runIfAlive(cluster.member(member), task), 0, periodMillis, TimeUnit.MILLISECONDS);
     }
 
     private void runIfAlive(RemoteMember member, Runnable task) {

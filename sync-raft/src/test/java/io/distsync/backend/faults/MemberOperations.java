@@ -31,6 +31,9 @@ interface MemberOperations {
 
     boolean isCurrent(String topic);
 
+    /** Returns whether this process has had a turn in the topic. */
+    boolean hasHadTurn(String topic);
+
     List<LoggedChange> log(String topic);
 
     /** Writes an entry with a lease that is never renewed. */

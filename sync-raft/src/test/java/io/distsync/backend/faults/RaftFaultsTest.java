@@ -51,6 +51,7 @@ class RaftFaultsTest {
         verified = null;
         workload = new ClusterWorkload(cluster);
         workload.awaitWrites(cluster.names());
+        workload.awaitTurn();
     }
 
     @AfterEach

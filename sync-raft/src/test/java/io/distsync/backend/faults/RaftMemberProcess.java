@@ -11,6 +11,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
 import io.distsync.backend.raft.RaftStatus;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -70,6 +72,7 @@ public final class RaftMemberProcess implements MemberOperations {
 
     private final ShiftedTime time = new ShiftedTime();
     private final Map<String, DistributedSync<Ledger>> handles = new ConcurrentHashMap<>();
+    private final Set<String> topicsWithTurns = ConcurrentHashMap.newKeySet();
     private final RaftSyncBackend backend;
     private final SyncService service;
     private final SyncMap<String> entries;
@@ -78,7 +81,9 @@ public final class RaftMemberProcess implements MemberOperations {
         backend = builder.snapshotThresholdBytes(SNAPSHOT_THRESHOLD_BYTES)
                 .time(time)
                 .build();
-        service = SyncService.builder(backend)
+        boolean releaseHasTurns = Stream.of(SyncBackend.class.getMethods())
+                .anyMatch(method -> method.getName().equals("turns"));
+        service = SyncService.builder(releaseHasTurns ? ObservedTurns.of(backend, topicsWithTurns::add) : backend)
                 .timeout(CALL_TIMEOUT)
                 .defaultRetention(TopicOptions.Retention.everything())
                 .listenerBuffer(1 << 16)
@@ -177,6 +182,11 @@ public final class RaftMemberProcess implements MemberOperations {
     @Override
     public boolean isCurrent(String topic) {
         return handle(topic).status().isCurrent();
+    }
+
+    @Override
+    public boolean hasHadTurn(String topic) {
+        return topicsWithTurns.contains(topic);
     }
 
     @Override
