@@ -4,6 +4,7 @@ import static io.distsync.backend.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
@@ -14,6 +15,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.faults.ObservedTurns;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.internal.admin.StoreAccess;
@@ -25,6 +27,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +70,41 @@ class RedisReleaseTest extends ReleaseConformance {
                         assertThat(epochs).hasSizeLessThanOrEqualTo(2);
                     });
         }
+    }
+
+    /** The published node writes during every run of the function, until it has done so within a turn. */
+    @Test
+    void publishedNodeOvertakesTurnsAndNoUpdateIsLost() {
+        int updates = 20;
+        published.listen("contended");
+        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger overtaking = new AtomicInteger();
+        AtomicBoolean overtakenInTurn = new AtomicBoolean();
+        CompletableFuture<Void> third = CompletableFuture.runAsync(() -> current.increment("contended", updates));
+        try (SyncBackend backend = ObservedTurns.of(servers.openDirect(), topic -> turns.incrementAndGet());
+                SyncService service = SyncService.builder(backend)
+                        .timeout(Duration.ofSeconds(30))
+                        .build()) {
+            for (int i = 0; i < updates; i++) {
+                turns.set(0);
+                overtakenInTurn.set(false);
+                service.optimisticUpdate(TopicNode.numbers("contended"), value -> {
+                    if (!overtakenInTurn.getAndSet(turns.get() > 0)) {
+                        published.increment("contended", 1);
+                        overtaking.incrementAndGet();
+                    }
+                    return value + 1;
+                });
+            }
+        }
+        third.join();
+
+        List<Long> all = LongStream.rangeClosed(1, 2L * updates + overtaking.get())
+                .boxed()
+                .toList();
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(published.receivedValues("contended")).isEqualTo(all));
     }
 
     @Test
