@@ -13,12 +13,14 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.Turns;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.postgres.PostgresVersion;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -61,6 +63,7 @@ class PostgresPlansTest {
                     logged_at, payload_bytes, kinds, keys, replaced, sums)
                 SELECT topic, -n, 1, 1, 1, 1, sender, -n, 1, 1, 0, '', '{}', '{}', '{}'
                 FROM (SELECT * FROM sync_log WHERE topic = 'map' AND sender IS NOT NULL LIMIT 1) own, generate_series(1, %1$d) n;
+            INSERT INTO sync_place SELECT 'map', n, n, n, n, false, '{}' FROM generate_series(1, %1$d) n;
             INSERT INTO sync_fence SELECT 'map', int4send(n), 1, 1, 1 FROM generate_series(1, %1$d) n""".formatted(ROWS);
 
     /** The state of the tables when PostgreSQL collects their statistics. */
@@ -97,7 +100,7 @@ class PostgresPlansTest {
                         .build();
                 SyncService service = SyncService.using(backend)) {
             backend.connect();
-            for (String table : List.of("sync_topic", "sync_entry", "sync_log", "sync_fence")) {
+            for (String table : List.of("sync_topic", "sync_entry", "sync_log", "sync_fence", "sync_place")) {
                 server.execute(database, "ALTER TABLE " + table + " SET (autovacuum_enabled = off)");
             }
             if (analyzed == Analyzed.SMALL) {
@@ -119,7 +122,7 @@ class PostgresPlansTest {
     }
 
     private static void analyze(PostgresServer server, String database) {
-        server.execute(database, "VACUUM ANALYZE sync_store, sync_topic, sync_entry, sync_log, sync_fence");
+        server.execute(database, "VACUUM ANALYZE sync_store, sync_topic, sync_entry, sync_log, sync_fence, sync_place");
     }
 
     /** Makes the node run each kind of statement. */
@@ -151,6 +154,10 @@ class PostgresPlansTest {
             backend.history("map", head, 3).toCompletableFuture().join();
 
             administer(backend.admin().orElseThrow(), round);
+            Turns.Place place = new Turns.Place("map", new RequestId(1, 1), List.of("contended"));
+            answer(backend.turns().orElseThrow().request(place));
+            answer(backend.turns().orElseThrow().request(place));
+            backend.turns().orElseThrow().leave(place);
 
             map.put("read", "value", LeaseOptions.ttl(Duration.ofMillis(1)));
             await().until(() -> map.get("read").isEmpty());

@@ -11,10 +11,14 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PrePersist;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,6 +30,7 @@ import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfigurati
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
 /** Tests the creation of the tables beside and by the application's migrations. */
@@ -61,6 +66,24 @@ class JdbcMigrationsTest {
     }
 
     @Test
+    void flywayRunsTheSecondScriptUnderAVersionOfTheApplication(@TempDir Path migrations) throws IOException {
+        Files.write(
+                migrations.resolve("V3__distsync_layout_2.sql"),
+                new DefaultResourceLoader()
+                        .getResource(SHIPPED + "/distsync-layout-2.sql")
+                        .getContentAsByteArray());
+
+        assertHasAllTables(
+                asLimitedUser(flyway())
+                        .withPropertyValues(
+                                "spring.flyway.user=postgres",
+                                "spring.flyway.locations=" + SHIPPED + "," + RESOURCES + "flyway,filesystem:"
+                                        + migrations),
+                1);
+        assertThat(database.query("SELECT layout FROM sync_store")).isEqualTo("2");
+    }
+
+    @Test
     void tablesAreCreatedAfterLiquibase() {
         assertHasAllTables(liquibase("orders-changelog.yaml"), 1);
     }
@@ -71,6 +94,7 @@ class JdbcMigrationsTest {
                 .withPropertyValues("spring.liquibase.user=postgres")
                 .withUserConfiguration(EarlyUser.class)
                 .run(context -> assertThat(visit(context)).isEqualTo(2));
+        assertThat(database.query("SELECT layout FROM sync_store")).isEqualTo("2");
     }
 
     @Test

@@ -6,3 +6,10 @@ databaseChangeLog:
         - sqlFile:
             path: io/distsync/backend/jdbc/postgresql/V1__distsync.sql
             splitStatements: false
+  - changeSet:
+      id: distsync-2
+      author: shop
+      changes:
+        - sqlFile:
+            path: io/distsync/backend/jdbc/postgresql/distsync-layout-2.sql
+            splitStatements: false

@@ -184,8 +184,7 @@ CREATE OR REPLACE FUNCTION sync_await_places(p_topics text[], p_keys bytea[]) RE
 DECLARE
     v_frozen boolean := current_setting('transaction_isolation') IN ('repeatable read', 'serializable');
     v_now    bigint := sync_now();
-    v_start  timestamptz := clock_timestamp();
-    v_waited double precision;
+    v_waited bigint;
     place    record;
 BEGIN
     FOR place IN
@@ -194,11 +193,11 @@ BEGIN
     LOOP
         WHILE EXISTS (SELECT FROM sync_place
                 WHERE topic = place.topic AND deadline > v_now AND sender = place.sender AND sequence = place.sequence) LOOP
-            v_waited := date_part('epoch', clock_timestamp() - v_start);
-            IF v_waited > 0.8 THEN
+            v_waited := abs(sync_now() - v_now);
+            IF v_waited > 800 THEN
                 RETURN true;
             END IF;
-            PERFORM pg_sleep(greatest(v_waited / 8, 0.001));
+            PERFORM pg_sleep(greatest(v_waited / 8000.0, 0.001));
             CONTINUE WHEN NOT v_frozen;
             BEGIN
                 PERFORM FROM sync_topic WHERE topic = place.topic FOR NO KEY UPDATE SKIP LOCKED; -- fails if the head has moved
