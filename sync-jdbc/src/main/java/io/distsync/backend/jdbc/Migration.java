@@ -20,6 +20,7 @@ final class Migration {
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
     private long nextAttemptNanos = System.nanoTime();
     private boolean mayRun;
+    private int failures;
     private boolean reported;
 
     Migration(Database database, Workers workers, JdbcSettings settings) {
@@ -56,7 +57,9 @@ final class Migration {
     private synchronized void onFailure(Throwable failure) {
         if (!(failure instanceof ServiceClosedException)) {
             mayRun &= !database.hasFailedWith(failure, Dialect.ErrorKind.PERMANENT);
-            report(" (" + failure.getMessage() + (mayRun ? "; this node will try again)" : ")"));
+            if (!mayRun || ++failures > 1) { // the first attempt may only have waited for another node
+                report(" (" + failure.getMessage() + (mayRun ? "; this node will try again)" : ")"));
+            }
         }
     }
 

@@ -62,7 +62,7 @@ final class JdbcFailures {
                     case AMBIGUOUS_SCHEMA ->
                         "Set sync.jdbc.schema to the existing schema to use its store, or to another schema to keep a separate one.";
                     case MISSING_SCHEMA ->
-                        "Run the script in a migration. Alternatively, grant the database user CREATE on the schema and"
+                        "Run the scripts in a migration. Alternatively, grant the database user CREATE on the schema and"
                                 + " set sync.jdbc.create-schema=true. If the tables are in another schema, set"
                                 + " sync.jdbc.schema.";
                     case UNKNOWN_LAYOUT ->

@@ -22,7 +22,7 @@ import org.springframework.util.unit.DataSize;
  * @param password Password of the database user.
  * @param schema Case-sensitive schema of the tables. By default, the tables are looked up in the search path and
  *     created in the current schema.
- * @param createSchema Whether to create missing tables and functions at startup, after Flyway, Liquibase and SQL scripts
+ * @param createSchema Whether to create or migrate the tables and functions at startup, after Flyway, Liquibase and SQL scripts
  *     have run.
  * @param connections Maximum number of connections for reads and commits. A node opens up to three more, for renewals,
  *     locked topics and notifications. From 1 to 64.

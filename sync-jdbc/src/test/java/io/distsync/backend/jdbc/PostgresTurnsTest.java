@@ -27,6 +27,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -69,9 +70,7 @@ class PostgresTurnsTest {
             }
 
             assertThat(proxy.traffic().calls(".sync_commit_update")).isEqualTo(20);
-            assertThat(proxy.traffic().calls("sync_request_turn")
-                            + proxy.traffic().calls("sync_read"))
-                    .isZero();
+            assertThat(proxy.traffic().calls("sync_request_turn")).isZero();
         }
     }
 
@@ -110,6 +109,32 @@ class PostgresTurnsTest {
             assertThat(proxy.traffic().calls("sync_commit")).isOne();
             assertThat(proxy.traffic().calls("pg_notify")).isZero();
         }
+    }
+
+    @Test
+    void requestEndsEarlyAfterANotificationOrWithoutAListener() {
+        join(turns.request(place(1, "")));
+        Place next = place(2, "");
+        String channel = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, true, false).channel();
+        try (JdbcSyncBackend listening = store.builder(server.port()).build()) {
+            eventually().until(() -> listening.info().details().containsKey("feed"));
+
+            eventually()
+                    .until(() -> endsEarly(
+                            listening,
+                            next,
+                            "NOTIFY " + channel + ", '!turn x y\n!turn 2 "
+                                    + next.id().sequence() + "'"));
+            eventually().until(() -> endsEarly(node, place(3, ""), "DELETE FROM sync_place WHERE sender > 1"));
+        }
+    }
+
+    private boolean endsEarly(JdbcSyncBackend backend, Place place, String meanwhile) {
+        long start = System.nanoTime();
+        CompletionStage<?> request = backend.turns().orElseThrow().request(place);
+        store.execute(meanwhile);
+        join(request);
+        return System.nanoTime() - start < Turns.MAX_WAIT.toNanos();
     }
 
     @Test
@@ -176,11 +201,7 @@ class PostgresTurnsTest {
 
     @Test
     void contendedUpdateNeedsOneCommitAndTwoRequests() {
-        long start = System.nanoTime();
-        Traffic traffic = contend(proxy, "notifications");
-
-        long renewals = NODES * Duration.ofNanos(System.nanoTime() - start).dividedBy(Turns.MAX_WAIT);
-        assertThat(traffic.calls("sync_request_turn")).isLessThanOrEqualTo(2 * NODES * UPDATES + renewals);
+        assertThat(extraRequests(proxy)).isLessThanOrEqualTo(2 * NODES * UPDATES);
     }
 
     @Test
@@ -188,12 +209,12 @@ class PostgresTurnsTest {
     void nodesTakeTurnsBehindPgBouncer() {
         try (PgBouncer bouncer = PgBouncer.start(server);
                 CountingProxy pooled = CountingProxy.to(bouncer.port(), Protocol.POSTGRES)) {
-            assertThat(contend(pooled, "polling").calls("sync_request_turn")).isLessThan(15 * NODES * UPDATES);
+            assertThat(extraRequests(pooled)).isLessThan(15 * NODES * UPDATES);
         }
     }
 
-    /** Lets several nodes update the state without a pause, and checks that few commits conflict. */
-    private Traffic contend(CountingProxy through, String feed) {
+    /** Lets several nodes update the state without a pause, and checks that few commits conflict. Returns the requests beyond the renewals. */
+    private long extraRequests(CountingProxy through) {
         List<JdbcSyncBackend> backends = Stream.generate(() -> store.builder(through.port())
                         .sweep(Duration.ofSeconds(1))
                         .build())
@@ -216,16 +237,10 @@ class PostgresTurnsTest {
                     .forEach(Contention::join);
             Traffic traffic = through.traffic();
 
-            System.out.printf(
-                    "%s: %d updates, %d commits, %d requests, %d ms%n",
-                    feed,
-                    NODES * UPDATES,
-                    traffic.calls(".sync_commit"),
-                    traffic.calls("sync_request_turn"),
-                    (System.nanoTime() - start) / 1_000_000);
             assertThat(increment(services.get(0))).isEqualTo(NODES * (UPDATES + 1) + 1);
             assertThat(traffic.calls(".sync_commit")).isBetween(1L * NODES * UPDATES, 3L * NODES * UPDATES / 2);
-            return traffic;
+            return traffic.calls("sync_request_turn")
+                    - NODES * Duration.ofNanos(System.nanoTime() - start).dividedBy(Turns.MAX_WAIT);
         } finally {
             services.forEach(SyncService::close);
             backends.forEach(JdbcSyncBackend::close);

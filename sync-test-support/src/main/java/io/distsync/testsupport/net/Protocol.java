@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public enum Protocol {
     /** A call is a command. Its name is that of the command, followed by the digest for {@code EVALSHA}. */
     REDIS,
-    /** A call is a round trip after the login. Its name is the SQL of its last statement. */
+    /** A call is a round trip after the login. Its name is the SQL of its last statement before any {@code COMMIT}. */
     POSTGRES,
 
     /** Either side may send requests. The proxy counts only bytes and connections. */
@@ -82,6 +82,7 @@ public enum Protocol {
 
         private final Map<String, String> prepared = new HashMap<>();
         private String bound = "";
+        private boolean committed;
 
         @Override
         public boolean parse(ByteBuffer in, Consumer<String> calls) {
@@ -95,9 +96,15 @@ public enum Protocol {
                 case 'P' -> prepared.put(string(body), string(body));
                 case 'B' -> {
                     string(body); // the portal
-                    bound = prepared.getOrDefault(string(body), "");
+                    String sql = prepared.getOrDefault(string(body), "");
+                    committed |= !bound.isEmpty() && sql.strip().startsWith("COMMIT");
+                    bound = committed ? bound : sql;
                 }
-                case 'S' -> calls.accept(bound);
+                case 'S' -> {
+                    calls.accept(bound);
+                    bound = "";
+                    committed = false;
+                }
                 case 'Q' -> {
                     String sql = string(body);
                     // The driver sends the first statement of a transaction without waiting for this reply.
