@@ -70,7 +70,7 @@ class PostgresTurnsTest {
             }
 
             assertThat(proxy.traffic().calls(".sync_commit_update")).isEqualTo(20);
-            assertThat(proxy.traffic().calls("sync_request_turn")).isZero();
+            assertThat(proxy.traffic().calls(".sync_request_turn")).isZero();
         }
     }
 
@@ -106,7 +106,7 @@ class PostgresTurnsTest {
                     .containsExactly(
                             "count " + head.epoch() + " 1 " + head.link(),
                             "!turn -2 " + next.id().sequence());
-            assertThat(proxy.traffic().calls("sync_commit")).isOne();
+            assertThat(proxy.traffic().calls(".sync_commit")).isOne();
             assertThat(proxy.traffic().calls("pg_notify")).isZero();
         }
     }
@@ -239,7 +239,7 @@ class PostgresTurnsTest {
 
             assertThat(increment(services.get(0))).isEqualTo(NODES * (UPDATES + 1) + 1);
             assertThat(traffic.calls(".sync_commit")).isBetween(1L * NODES * UPDATES, 3L * NODES * UPDATES / 2);
-            return traffic.calls("sync_request_turn")
+            return traffic.calls(".sync_request_turn")
                     - NODES * Duration.ofNanos(System.nanoTime() - start).dividedBy(Turns.MAX_WAIT);
         } finally {
             services.forEach(SyncService::close);
