@@ -32,7 +32,7 @@ final class Database {
     private static final Logger log = LoggerFactory.getLogger(Database.class);
 
     /** Creating the schema takes longer than a call, and the node may wait for another node that is creating it. */
-    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
@@ -164,6 +164,14 @@ final class Database {
     static boolean isRolledBack(Session session, SQLException error) {
         try {
             return session.dialect().isFromServer(error) && session.connection().isValid(2);
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    static boolean isAlive(Session session) {
+        try {
+            return session.connection().isValid(1);
         } catch (SQLException e) {
             return false;
         }

@@ -74,6 +74,16 @@ interface Dialect {
      */
     record Sweep(boolean progressed, Map<String, Version> heads, Map<String, List<String>> busy) {}
 
+    /**
+     * The room for further connections.
+     *
+     * @param free the number of connections that the server would still accept from this user
+     * @param nodes the number of nodes on the server, at least 1
+     */
+    record Room(int free, int nodes) {
+        static final Room UNLIMITED = new Room(Integer.MAX_VALUE, 1);
+    }
+
     /** The cause of an error that the server has reported. */
     enum ErrorKind {
         /** The call has waited too long for a lock. */
@@ -178,6 +188,13 @@ interface Dialect {
 
     /** Returns a text that is equal only for connections to one database of one running server. Needs no tables. */
     String identify(Connection connection) throws SQLException;
+
+    /**
+     * Measures the room on the server.
+     *
+     * @param register whether other nodes should count this session as a node until it ends
+     */
+    Room measureRoom(Connection connection, boolean register) throws SQLException;
 
     /** Returns facts for operators. */
     Map<String, String> describe(Connection connection) throws SQLException;

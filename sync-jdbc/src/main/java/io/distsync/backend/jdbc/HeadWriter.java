@@ -1,14 +1,17 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.jdbc.ConnectionPool.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
- * Runs the calls that lock the head of a topic, one at a time for each topic. A call waits only briefly for its lock on a
- * common worker, and then continues on the thread for locked topics. Topics that transactions of the application hold
- * therefore cannot occupy the workers.
+ * Runs the calls that lock the head of a topic, one at a time for each topic. A call waits only briefly for its lock, and then
+ * continues as a {@linkplain Kind#BLOCKING blocking} call. Topics that transactions of the application hold therefore cannot
+ * occupy the connections.
  */
 final class HeadWriter {
 
@@ -17,46 +20,55 @@ final class HeadWriter {
         R run(Dialect dialect, Connection connection, Dialect.Locking locking) throws SQLException;
     }
 
-    /** The wait on a common worker. It shrinks while topics are locked, so that many of them cannot add up to a stall. */
-    private static final Duration FIRST_WAIT = Duration.ofMillis(100);
+    /** The wait on a connection that other calls may need. It covers the commits of other nodes. */
+    private static final Duration SHORT_WAIT = Duration.ofMillis(50);
 
-    /** The locked topics share this time. After it, the caller learns that the call was not applied. */
-    private static final Duration SECOND_WAIT = Duration.ofSeconds(1);
+    /** After this time, the caller learns that the call was not applied. */
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private final Lanes lanes = new Lanes();
+    private final AtomicInteger lockedTopics = new AtomicInteger();
     private final Database database;
     private final Workers workers;
-    private final Workers lockedTopics;
 
-    HeadWriter(Database database, Workers workers, Workers lockedTopics) {
+    HeadWriter(Database database, Workers workers) {
         this.database = database;
         this.workers = workers;
-        this.lockedTopics = lockedTopics;
     }
 
     <R> CompletableFuture<R> submit(String topic, String action, Workers.Effect effect, Call<R> call) {
         long deadline = workers.deadline();
+        Function<Kind, CompletableFuture<R>> attempt = kind -> workers.submit(
+                kind, action, effect, deadline, (dialect, connection) -> call.run(dialect, connection, locking(kind)));
         return lanes.submit(
                 topic,
-                () -> workers.submit(
-                                action,
-                                effect,
-                                deadline,
-                                (dialect, connection) -> call.run(dialect, connection, firstWait()))
-                        .exceptionallyCompose(failure -> database.hasFailedWith(failure, Dialect.ErrorKind.LOCKED)
-                                ? lockedTopics.submit(
-                                        action,
-                                        effect,
-                                        deadline,
-                                        (dialect, connection) -> call.run(dialect, connection, secondWait()))
-                                : CompletableFuture.failedFuture(failure)));
+                () -> attempt.apply(Kind.COMMON)
+                        .exceptionallyCompose(failure ->
+                                isLocked(failure) ? awaitLock(attempt) : CompletableFuture.failedFuture(failure)));
     }
 
-    private Dialect.Locking firstWait() {
-        return Dialect.Locking.waitingFor(FIRST_WAIT.dividedBy(Math.min(1 + lockedTopics.queued(), 10)));
+    private <R> CompletableFuture<R> awaitLock(Function<Kind, CompletableFuture<R>> attempt) {
+        lockedTopics.incrementAndGet();
+        return repeatUntil(System.nanoTime() + LONG_WAIT.toNanos(), attempt)
+                .whenComplete((result, failure) -> lockedTopics.decrementAndGet());
     }
 
-    private Dialect.Locking secondWait() {
-        return Dialect.Locking.waitingFor(SECOND_WAIT.dividedBy(Math.min(1 + lockedTopics.queued(), 100)));
+    private <R> CompletableFuture<R> repeatUntil(long endNanos, Function<Kind, CompletableFuture<R>> attempt) {
+        return attempt.apply(Kind.BLOCKING)
+                .exceptionallyCompose(failure -> isLocked(failure) && System.nanoTime() - endNanos < 0
+                        ? repeatUntil(endNanos, attempt)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private boolean isLocked(Throwable failure) {
+        return database.hasFailedWith(failure, Dialect.ErrorKind.LOCKED);
+    }
+
+    /** The waits shrink while topics are locked, so that many of them cannot add up to a stall. */
+    private Dialect.Locking locking(Kind kind) {
+        return Dialect.Locking.waitingFor(
+                kind == Kind.BLOCKING && workers.pool().hasSpare()
+                        ? LONG_WAIT.dividedBy(Math.max(1, Math.min(lockedTopics.get(), 100)))
+                        : SHORT_WAIT.dividedBy(Math.min(1 + lockedTopics.get(), 10)));
     }
 }

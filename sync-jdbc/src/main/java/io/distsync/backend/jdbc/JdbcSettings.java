@@ -8,7 +8,7 @@ record JdbcSettings(
         String prefix,
         @Nullable String schema,
         boolean createSchema,
-        int connections,
+        @Nullable Integer connections,
         Duration timeout,
         Duration heartbeat,
         Duration sweep,
@@ -18,6 +18,13 @@ record JdbcSettings(
 
     /** Neither a prefix nor a topic name can contain this character. */
     private static final char SEPARATOR = '|';
+
+    private static final int DEFAULT_CONCURRENT_CALLS = 4;
+
+    /** Returns the maximum number of reads and commits that run at the same time. */
+    int concurrentCalls() {
+        return connections == null ? DEFAULT_CONCURRENT_CALLS : connections;
+    }
 
     /** Returns the name of a topic in the tables. */
     String stored(String topic) {

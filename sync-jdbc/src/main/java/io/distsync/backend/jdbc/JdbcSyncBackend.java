@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The backend pools its own connections, so that transactions of the application cannot starve it. Pass a data source
- * that opens a new connection for each request. The backend opens connections on demand: {@link Builder#connections} for
- * reads and commits, and one each for renewals, for topics that a transaction has locked, and for notifications.
+ * that opens a new connection for each request. An idle backend has two connections, one for notifications and one for
+ * all calls. It opens {@linkplain Builder#connections further ones} while it is busy.
  *
  * <p>{@link #join} runs operations in a transaction of the application.
  *
@@ -63,7 +63,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Database database;
     private final Workers workers;
     private final Renewer renewer;
-    private final List<Workers> pools;
+    private final ConnectionPool pool;
     private final HeadWriter writer;
     private final JoinableConnections joinable;
     private final Feeds feeds = new Feeds();
@@ -80,13 +80,11 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.scheduler = scheduler;
         this.database = new Database(dataSource, settings);
         Watchdog watchdog = new Watchdog(database, scheduler, settings.timeout());
-        this.workers = new Workers("distsync-jdbc", settings.connections(), database, watchdog, settings.timeout());
-        Workers renewals = new Workers("distsync-jdbc-renewals", 1, database, watchdog, settings.timeout());
-        Workers lockedTopics = new Workers("distsync-jdbc-locked", 1, database, watchdog, settings.timeout());
-        this.pools = List.of(workers, renewals, lockedTopics);
-        this.renewer = new Renewer(database, settings, renewals, workers);
-        this.writer = new HeadWriter(database, workers, lockedTopics);
-        this.backgroundReads = new BackgroundReads(settings.connections());
+        this.pool = new ConnectionPool(database, scheduler, settings);
+        this.workers = new Workers(pool, watchdog, settings.timeout());
+        this.renewer = new Renewer(settings, workers);
+        this.writer = new HeadWriter(database, workers);
+        this.backgroundReads = new BackgroundReads(settings.concurrentCalls());
         this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
@@ -94,7 +92,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                 new Sweeper(workers, announcer, outbox, settings.heartbeat().multipliedBy(3), this::expireAndRead);
         this.turns = new JdbcTurns(database, settings, workers, scheduler);
         this.migration = new Migration(database, workers, settings);
-        this.monitor = new Monitor(database, watchdog, settings, pools, feeds, announcer, sweeper, turns, migration);
+        this.monitor = new Monitor(database, watchdog, settings, workers, feeds, announcer, sweeper, turns, migration);
     }
 
     /**
@@ -284,15 +282,13 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
             outbox.close(CLOSE_TIMEOUT.dividedBy(4));
             // Other nodes should learn at once that this node has released its locks.
             announcer.awaitSent(CLOSE_TIMEOUT.dividedBy(2));
-            pools.forEach(Workers::shutDown);
-            for (Workers pool : pools) {
-                pool.awaitTermination(deadline);
-            }
+            pool.shutDown();
+            pool.awaitTermination(deadline);
             monitor.awaitTermination(deadline);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            pools.forEach(Workers::shutDown);
+            pool.shutDown();
             database.close();
             scheduler.close();
         }
@@ -307,7 +303,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         private String prefix = "";
         private @Nullable String schema;
         private boolean createSchema = true;
-        private int connections = 4;
+        private @Nullable Integer connections;
         private Duration timeout = Duration.ofSeconds(5);
         private Duration heartbeat = Duration.ofSeconds(1);
         private Duration sweep = Duration.ofMillis(500);
@@ -357,7 +353,11 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
             return this;
         }
 
-        /** Sets the maximum number of connections for reads and commits, from 1 to 64. The default is 4. */
+        /**
+         * Sets the maximum number of connections for reads and commits, from 1 to 64. A busy backend opens up to three more,
+         * for renewals, locked topics and notifications. By default, the maximum is 4, and it is lower while the server has
+         * few free connections for each node.
+         */
         public Builder connections(int value) {
             connections = requireInRange(value, "connections", 1, 64);
             return this;
@@ -374,7 +374,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
         /**
          * Sets the heartbeat interval, from 10 ms to 1 minute. The default is 1 s. The backend detects a silent connection
-         * within three intervals, and a lost notification within one.
+         * within three intervals, and a lost notification within two.
          */
         public Builder heartbeat(Duration value) {
             heartbeat = requireInRange(value, "heartbeat", Duration.ofMillis(10), Duration.ofMinutes(1));

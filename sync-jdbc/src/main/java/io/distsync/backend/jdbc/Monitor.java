@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,9 +21,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the database on a thread and a connection of its own. It receives notifications, and between them it sends
  * heartbeats. A heartbeat detects a silent connection, repairs lost notifications and finds work for the sweeper. If
- * notifications do not arrive, the monitor polls the heads instead.
+ * notifications do not arrive, the monitor polls the heads instead. If the server refuses its connection, it polls through the
+ * pool.
  */
 final class Monitor {
+
+    /** Runs statements on the monitor's own connection, or on one of the pool. */
+    private interface Link {
+        <R> R run(Database.Call<R> call) throws SQLException;
+    }
 
     private static final Logger log = LoggerFactory.getLogger(Monitor.class);
 
@@ -30,6 +37,7 @@ final class Monitor {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration PROBE_INTERVAL = Duration.ofMinutes(10);
     private static final Duration DESCRIBE_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(2);
 
     /** Polling many topics takes at most a tenth of the time. */
     private static final int POLL_PAUSE_FACTOR = 9;
@@ -37,7 +45,7 @@ final class Monitor {
     private final Database database;
     private final Watchdog watchdog;
     private final JdbcSettings settings;
-    private final List<Workers> pools;
+    private final Workers workers;
     private final Feeds feeds;
     private final Announcer announcer;
     private final Sweeper sweeper;
@@ -53,14 +61,15 @@ final class Monitor {
 
     // Only the thread accesses these fields.
     private @Nullable Long incarnation;
+    private boolean borrowing;
     private boolean listening;
 
-    /** Creates a monitor that is not running. The first of the pools sends the probes. */
+    /** Creates a monitor that is not running. */
     Monitor(
             Database database,
             Watchdog watchdog,
             JdbcSettings settings,
-            List<Workers> pools,
+            Workers workers,
             Feeds feeds,
             Announcer announcer,
             Sweeper sweeper,
@@ -69,7 +78,7 @@ final class Monitor {
         this.database = database;
         this.watchdog = watchdog;
         this.settings = settings;
-        this.pools = pools;
+        this.workers = workers;
         this.feeds = feeds;
         this.announcer = announcer;
         this.sweeper = sweeper;
@@ -111,15 +120,7 @@ final class Monitor {
     private void run() {
         for (int failures = 0; !isClosed(); failures++) {
             try {
-                // With the interval, this timeout detects a silent connection within three heartbeats.
-                Database.Session session =
-                        database.connect(max(settings.heartbeat().multipliedBy(2), Duration.ofMillis(250)));
-                connection = session.connection();
-                try {
-                    watch(session.dialect(), session.connection());
-                } finally {
-                    database.abort(session.connection());
-                }
+                connectAndWatch();
             } catch (SQLException | RuntimeException | OutOfMemoryError e) {
                 if (!isClosed()) {
                     failures = unreachableSince == null ? 0 : failures;
@@ -130,32 +131,81 @@ final class Monitor {
         }
     }
 
+    private void connectAndWatch() throws SQLException {
+        borrow((dialect, pooled) -> true); // if the server has only one connection left, the calls need it
+        Database.Session session;
+        try {
+            // With the interval, this timeout detects a silent connection within three heartbeats.
+            session = database.connect(max(settings.heartbeat().multipliedBy(2), Duration.ofMillis(250)));
+        } catch (BackendUnavailableException e) {
+            if (!database.hasFailedWith(e, Dialect.ErrorKind.CONNECTION_LIMIT)) {
+                throw e;
+            }
+            pollThroughPool();
+            return;
+        }
+        borrowing = false;
+        connection = session.connection();
+        try {
+            watch(session.dialect(), session.connection());
+        } finally {
+            database.abort(session.connection());
+        }
+    }
+
+    private void pollThroughPool() throws SQLException {
+        listening = false;
+        beat(this::borrow, false);
+        describe(this::borrow);
+        if (!borrowing || unreachableSince != null) {
+            borrowing = true;
+            onConnected();
+        }
+        for (Interval reconnect = new Interval(RECONNECT_INTERVAL); !reconnect.hasElapsed() && !isClosed(); ) {
+            long start = System.nanoTime();
+            beat(this::borrow, true);
+            pause(pollPause(Duration.ofNanos(System.nanoTime() - start)));
+        }
+    }
+
+    private <R> R borrow(Database.Call<R> call) {
+        return workers.run("the heartbeat", Workers.Effect.NONE, call);
+    }
+
+    /** Returns when the backend closes, or when the pool needs the place of this connection on a full server. */
     private void watch(Dialect dialect, Connection current) throws SQLException {
+        Link link = new Link() {
+            @Override
+            public <R> R run(Database.Call<R> call) throws SQLException {
+                return call.run(dialect, current);
+            }
+        };
         listening = listen(dialect, current);
-        beat(dialect, current, false);
-        describe(dialect, current);
+        beat(link, false);
+        describe(link);
         onConnected();
         Interval heads = new Interval(settings.heartbeat());
         Interval facts = new Interval(DESCRIBE_INTERVAL);
         Interval probe = new Interval(PROBE_INTERVAL);
         Duration tick = min(settings.heartbeat(), settings.sweep());
-        while (!isClosed()) {
+        while (!isClosed() && !workers.pool().isShutOut()) {
             long start = System.nanoTime();
-            beat(dialect, current, heads.hasElapsed() || !listening);
+            beat(link, heads.hasElapsed() || !listening);
             Duration duration = Duration.ofNanos(System.nanoTime() - start);
             if (!listening && probe.hasElapsed()) {
                 listening = listen(dialect, current);
             }
             if (facts.hasElapsed()) {
-                describe(dialect, current);
-                pools.forEach(Workers::closeSpareConnections);
+                describe(link);
+            } else if (workers.pool().dependsOnRoom()) {
+                measureRoom(link);
             }
             if (listening) {
                 receiveFor(tick, dialect, current);
             } else if (feeds.isEmpty()) {
                 awaitFirstFeed(tick);
             } else {
-                pause(min(tick, max(POLL_INTERVAL, duration.multipliedBy(POLL_PAUSE_FACTOR))));
+                pause(min(tick, pollPause(duration)));
             }
         }
     }
@@ -165,11 +215,11 @@ final class Monitor {
      * notifications reach other clients. The probe therefore uses a channel that is otherwise silent.
      */
     private boolean listen(Dialect dialect, Connection current) throws SQLException {
-        if (pools.get(0).run("the probe", Workers.Effect.NONE, (same, other) -> same.sharesSessions(current, other))) {
+        if (workers.run("the probe", Workers.Effect.NONE, (same, other) -> same.sharesSessions(current, other))) {
             return false; // LISTEN would stay in a session of the application
         }
         dialect.listen(current, probeChannel);
-        pools.get(0).run("the probe", Workers.Effect.NONE, (sender, other) -> {
+        workers.run("the probe", Workers.Effect.NONE, (sender, other) -> {
             sender.send(other, probeChannel, List.of("probe"));
             return true;
         });
@@ -197,12 +247,11 @@ final class Monitor {
         }
     }
 
-    private void beat(Dialect dialect, Connection current, boolean withHeads) throws SQLException {
+    private void beat(Link link, boolean withHeads) throws SQLException {
         List<String> topics = withHeads ? feeds.takeTopics() : List.of();
-        Dialect.Pulse pulse = watchdog.watch(
-                        (sql, on) -> sql.heartbeat(on, topics),
-                        () -> onFailure(new SQLException("the heartbeat could not be sent")))
-                .run(dialect, current);
+        Dialect.Pulse pulse = link.run(watchdog.watch(
+                (sql, on) -> sql.heartbeat(on, topics),
+                () -> onFailure(new SQLException("the heartbeat could not be sent"))));
         if (incarnation != null && incarnation != pulse.incarnation()) {
             JdbcLogEvent.REPLACED.on(log).log("The database was restarted, promoted or restored");
             if (unreachableSince == null) { // each follower must check its own position
@@ -220,13 +269,19 @@ final class Monitor {
             if (withHeads || feeds.isEmpty()) {
                 sweeper.start();
             } else {
-                beat(dialect, current, true); // the sweep must know which topics this node follows
+                beat(link, true); // the sweep must know which topics this node follows
             }
         }
     }
 
-    private void describe(Dialect dialect, Connection current) throws SQLException {
-        Map<String, String> facts = new HashMap<>(dialect.describe(current));
+    private void measureRoom(Link link) throws SQLException {
+        boolean ownsSession = listening;
+        workers.pool().setRoom(link.run((dialect, current) -> dialect.measureRoom(current, ownsSession)));
+    }
+
+    private void describe(Link link) throws SQLException {
+        measureRoom(link);
+        Map<String, String> facts = new HashMap<>(link.run(Dialect::describe));
         facts.put("feed", listening ? "notifications" : "polling");
         details = Map.copyOf(facts);
     }
@@ -251,7 +306,7 @@ final class Monitor {
         details = Map.copyOf(facts);
         if (unreachableSince == null) {
             unreachableSince = Instant.now();
-            pools.forEach(Workers::discardConnections);
+            workers.pool().discardConnections();
             feeds.setState(Feeds.State.DISCONNECTED);
             JdbcLogEvent.UNREACHABLE.on(log).log("The database is unreachable: {}", reason);
         }
@@ -273,6 +328,10 @@ final class Monitor {
 
     private boolean isClosed() {
         return closed.getCount() == 0;
+    }
+
+    private static Duration pollPause(Duration poll) {
+        return max(POLL_INTERVAL, poll.multipliedBy(POLL_PAUSE_FACTOR));
     }
 
     private static Duration min(Duration a, Duration b) {

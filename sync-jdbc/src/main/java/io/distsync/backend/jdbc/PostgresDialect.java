@@ -351,6 +351,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public Room measureRoom(Connection connection, boolean register) throws SQLException {
+        return PostgresRoom.measure(connection, register);
+    }
+
+    @Override
     public boolean isFromServer(SQLException error) {
         return error instanceof PSQLException postgres && postgres.getServerErrorMessage() != null;
     }

@@ -10,11 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Renews leases on a connection of its own, so that no queue of commits delays them. If the server refuses that connection,
- * it uses those of the common workers.
- */
-record Renewer(Database database, JdbcSettings settings, Workers renewals, Workers workers) {
+/** Renews leases with urgent calls, so that no queue of commits delays them. */
+record Renewer(JdbcSettings settings, Workers workers) {
 
     private static final String ACTION = "the renewal of leases";
     private static final Dialect.Locking WAIT = Dialect.Locking.waitingFor(Duration.ofSeconds(1));
@@ -25,10 +22,7 @@ record Renewer(Database database, JdbcSettings settings, Workers renewals, Worke
             return CompletableFuture.completedFuture(List.of());
         }
         Database.Call<List<Lease>> call = (dialect, connection) -> renew(dialect, connection, leases);
-        return renewals.submit(ACTION, Workers.Effect.WRITE, call)
-                .exceptionallyCompose(failure -> database.hasFailedWith(failure, Dialect.ErrorKind.CONNECTION_LIMIT)
-                        ? workers.submit(ACTION, Workers.Effect.WRITE, call)
-                        : CompletableFuture.failedFuture(failure));
+        return workers.submit(ConnectionPool.Kind.URGENT, ACTION, Workers.Effect.WRITE, workers.deadline(), call);
     }
 
     private List<Lease> renew(Dialect dialect, Connection connection, List<Lease> leases) throws SQLException {

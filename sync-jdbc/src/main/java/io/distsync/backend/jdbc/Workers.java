@@ -1,26 +1,18 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.error.SyncException;
+import io.distsync.backend.jdbc.ConnectionPool.Kind;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.error.ServiceClosedException;
-import io.distsync.error.SyncException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
-/**
- * Runs calls on a fixed number of threads, each on a pooled connection. The pool opens connections on demand and reuses the
- * most recent one first. Thread-safe.
- */
+/** Runs calls on the connections of the pool, and decides whether a failed call may have had an effect. Thread-safe. */
 final class Workers {
 
     /** The effect that a call may have had if its reply is lost. */
@@ -29,31 +21,18 @@ final class Workers {
         WRITE
     }
 
-    private record Idle(Database.Session session, int generation, long sinceNanos) {}
-
-    /** A firewall or the server may have dropped a connection that was idle for this long. */
-    private static final Duration VALIDATE_AFTER = Duration.ofSeconds(10);
-
-    private static final Duration CLOSE_AFTER = Duration.ofMinutes(1);
-
-    private final Database database;
+    private final ConnectionPool pool;
     private final Watchdog watchdog;
     private final Duration timeout;
-    private final ThreadPoolExecutor threads;
-    private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
-    private final AtomicInteger generation = new AtomicInteger();
 
-    Workers(String name, int size, Database database, Watchdog watchdog, Duration timeout) {
-        this.database = database;
+    Workers(ConnectionPool pool, Watchdog watchdog, Duration timeout) {
+        this.pool = pool;
         this.watchdog = watchdog;
         this.timeout = timeout;
-        AtomicInteger count = new AtomicInteger();
-        this.threads = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
-        threads.allowCoreThreadTimeOut(true);
+    }
+
+    ConnectionPool pool() {
+        return pool;
     }
 
     /** Returns the {@link System#nanoTime()} after which a call that is submitted now must not start. */
@@ -61,13 +40,12 @@ final class Workers {
         return System.nanoTime() + timeout.toNanos();
     }
 
-    /** Returns the number of calls that wait for a thread. */
-    int queued() {
-        return threads.getQueue().size();
-    }
-
     <R> CompletableFuture<R> submit(String action, Effect effect, Database.Call<R> call) {
         return submit(action, effect, deadline(), call);
+    }
+
+    <R> CompletableFuture<R> submit(String action, Effect effect, long deadline, Database.Call<R> call) {
+        return submit(Kind.COMMON, action, effect, deadline, call);
     }
 
     /**
@@ -75,136 +53,92 @@ final class Workers {
      *
      * @param action the subject of failure messages, such as "the commit to topic 'a'"
      */
-    <R> CompletableFuture<R> submit(String action, Effect effect, long deadline, Database.Call<R> call) {
-        CompletableFuture<R> result = new CompletableFuture<>();
-        try {
-            threads.execute(() -> {
-                try {
-                    if (threads.isShutdown()) {
-                        throw closed();
-                    }
-                    if (System.nanoTime() - deadline > 0) {
-                        throw BackendUnavailableException.busy(action + " has waited for more than "
-                                + timeout.toMillis() + " ms behind other calls to the database");
-                    }
-                    result.complete(run(action, effect, effect == Effect.WRITE ? watched(action, call, result) : call));
-                } catch (JdbcSetupException e) {
-                    result.completeExceptionally(new RejectedException(String.valueOf(e.getMessage()), e));
-                } catch (Throwable e) {
-                    result.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(closed());
-        }
-        return result;
+    <R> CompletableFuture<R> submit(Kind kind, String action, Effect effect, long deadline, Database.Call<R> call) {
+        Attempt<R> attempt = new Attempt<>(action, effect, call);
+        pool.submit(kind, deadline, attempt);
+        return attempt.result;
     }
 
-    /** Only a write has a large request. A read may need a long time for its reply. */
-    private <R> Database.Call<R> watched(String action, Database.Call<R> call, CompletableFuture<R> result) {
-        return watchdog.watch(
-                call,
-                () -> result.completeExceptionally(new OutcomeUnknownException(
-                        action + " may have been applied: the database did not reply in time")));
-    }
-
-    /** Makes one attempt on the calling thread. */
+    /** Makes one urgent attempt and waits for it. The call must be short, because renewals wait behind it. */
     <R> R run(String action, Effect effect, Database.Call<R> call) {
-        int current = generation.get();
-        Database.Session session = take(current);
-        boolean reusable = false;
         try {
-            R result = call.run(session.dialect(), session.connection());
-            reusable = true;
-            return result;
-        } catch (NotAppliedException e) {
-            reusable = true;
-            throw e;
-        } catch (SQLException e) {
-            boolean rolledBack = Database.isRolledBack(session, e);
-            reusable = rolledBack && session.dialect().classify(e) != Dialect.ErrorKind.READ_ONLY;
-            if (!reusable) {
-                discardConnections(); // the others probably lead to the same server
+            return submit(Kind.URGENT, action, effect, deadline() + Database.SETUP_TIMEOUT.toNanos(), call)
+                    .join();
+        } catch (CompletionException e) {
+            Throwable failure = Lanes.cause(e);
+            if (failure.getCause() instanceof JdbcSetupException unsuitable) {
+                throw unsuitable;
             }
-            if (rolledBack || effect == Effect.NONE) {
-                throw Database.notApplied(action, session.dialect(), e);
+            throw failure instanceof RuntimeException unchecked ? unchecked : e;
+        }
+    }
+
+    private final class Attempt<R> implements ConnectionPool.Borrower {
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+        private final String action;
+        private final Effect effect;
+        private final Database.Call<R> call;
+
+        Attempt(String action, Effect effect, Database.Call<R> call) {
+            this.action = action;
+            this.effect = effect;
+            // Only a write has a large request. A read may need a long time for its reply.
+            this.call = effect == Effect.WRITE ? watchdog.watch(call, this::abandon) : call;
+        }
+
+        @Override
+        public void run(Database.Session session, Consumer<Boolean> giveBack) {
+            try {
+                result.complete(call(session, giveBack));
+            } catch (Throwable e) {
+                fail(e);
             }
-            throw new OutcomeUnknownException(action + " may have been applied: " + Database.reason(e), e);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            throw effect == Effect.NONE
-                    ? new RejectedException(action + " failed: " + e, e)
-                    : new OutcomeUnknownException(action + " may have been applied: " + e, e);
-        } finally {
-            if (reusable) {
-                idle.push(new Idle(session, current, System.nanoTime()));
-            } else {
-                database.abort(session.connection());
+        }
+
+        @Override
+        public void fail(Throwable failure) {
+            result.completeExceptionally(
+                    failure instanceof JdbcSetupException
+                            ? new RejectedException(String.valueOf(failure.getMessage()), failure)
+                            : failure);
+        }
+
+        @Override
+        public void expire() {
+            fail(BackendUnavailableException.busy(action + " has waited for more than " + timeout.toMillis()
+                    + " ms behind other calls to the database"));
+        }
+
+        private void abandon() {
+            fail(new OutcomeUnknownException(action + " may have been applied: the database did not reply in time"));
+        }
+
+        private R call(Database.Session session, Consumer<Boolean> giveBack) {
+            boolean reusable = false;
+            try {
+                R reply = call.run(session.dialect(), session.connection());
+                reusable = true;
+                return reply;
+            } catch (NotAppliedException e) {
+                reusable = true;
+                throw e;
+            } catch (SQLException e) {
+                boolean rolledBack = Database.isRolledBack(session, e);
+                reusable = rolledBack && session.dialect().classify(e) != Dialect.ErrorKind.READ_ONLY;
+                if (!reusable) {
+                    pool.discardConnections(); // the others probably lead to the same server
+                }
+                if (rolledBack || effect == Effect.NONE) {
+                    throw Database.notApplied(action, session.dialect(), e);
+                }
+                throw new OutcomeUnknownException(action + " may have been applied: " + Database.reason(e), e);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                throw effect == Effect.NONE
+                        ? new RejectedException(action + " failed: " + e, e)
+                        : new OutcomeUnknownException(action + " may have been applied: " + e, e);
+            } finally {
+                giveBack.accept(reusable);
             }
         }
-    }
-
-    private Database.Session take(int current) {
-        for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-            if (next.generation() == current && isAlive(next)) {
-                return next.session();
-            }
-            database.abort(next.session().connection());
-        }
-        return database.connect(timeout);
-    }
-
-    private boolean isAlive(Idle candidate) {
-        try {
-            if (!hasBeenIdle(candidate, VALIDATE_AFTER)
-                    || candidate.session().connection().isValid(1)) {
-                return true;
-            }
-        } catch (SQLException e) {
-            // The connection is as useless as an invalid one.
-        }
-        discardConnections();
-        return false;
-    }
-
-    /** Ensures that later calls use new connections. */
-    void discardConnections() {
-        generation.incrementAndGet();
-        closeIdle();
-    }
-
-    /** Closes the connections that have not been used for a minute, except for the most recent one. */
-    void closeSpareConnections() {
-        Idle oldest = idle.peekLast();
-        if (oldest != null && idle.size() > 1 && hasBeenIdle(oldest, CLOSE_AFTER) && idle.remove(oldest)) {
-            database.release(oldest.session().connection());
-        }
-    }
-
-    /** Fails the calls that have not started. */
-    void shutDown() {
-        threads.shutdown();
-    }
-
-    /** Waits for the running calls until the deadline, and closes the idle connections. */
-    void awaitTermination(long deadline) throws InterruptedException {
-        try {
-            threads.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } finally {
-            closeIdle();
-        }
-    }
-
-    private void closeIdle() {
-        for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-            database.release(next.session().connection());
-        }
-    }
-
-    private static boolean hasBeenIdle(Idle connection, Duration time) {
-        return System.nanoTime() - connection.sinceNanos() > time.toNanos();
-    }
-
-    private static ServiceClosedException closed() {
-        return new ServiceClosedException("the backend is closed");
     }
 }

@@ -25,7 +25,7 @@ import org.springframework.util.unit.DataSize;
  * @param createSchema Whether to create or migrate the tables and functions at startup, after Flyway, Liquibase and SQL scripts
  *     have run.
  * @param connections Maximum number of connections for reads and commits. A node opens up to three more, for renewals,
- *     locked topics and notifications. From 1 to 64.
+ *     locked topics and notifications. From 1 to 64. Defaults to 4, or fewer while the server has few free connections.
  * @param timeout Time that one attempt waits for a connection, and then for its reply. From 100ms to 5m.
  * @param transactionIdleTimeout Time that a transaction of the application may stay idle once it has locked a topic or
  *     a fence. The server then ends its session. From 100ms to 1h.
@@ -37,7 +37,7 @@ record JdbcSyncProperties(
         @Nullable String password,
         @Nullable String schema,
         @DefaultValue("true") boolean createSchema,
-        @DefaultValue("4") int connections,
+        @Nullable Integer connections,
         @DefaultValue("5s") Duration timeout,
         @DefaultValue("10s") Duration transactionIdleTimeout) {
 
@@ -69,7 +69,9 @@ record JdbcSyncProperties(
         if (schema != null) {
             set("sync.jdbc.schema", schema, builder::schema);
         }
-        set("sync.jdbc.connections", connections, builder::connections);
+        if (connections != null) {
+            set("sync.jdbc.connections", connections, builder::connections);
+        }
         set("sync.jdbc.timeout", timeout, builder::timeout);
         set("sync.jdbc.transaction-idle-timeout", transactionIdleTimeout, builder::transactionIdleTimeout);
         set("sync.lease.sweep", common.lease().sweep(), builder::sweep);
