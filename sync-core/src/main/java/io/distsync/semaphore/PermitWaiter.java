@@ -1,5 +1,11 @@
 package io.distsync.semaphore;
 
+import java.util.Set;
+import io.distsync.backend.Scope;
+import java.util.HashSet;
+import io.distsync.version.Version;
+import io.distsync.MapListener;
+import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
@@ -10,14 +16,27 @@ import io.distsync.internal.queue.QueueRule;
 import io.distsync.internal.queue.Waiter;
 import java.util.List;
 
-/** A waiter for permits. Any holder may release next, so the waiters of a node share one {@link QueueView} of the whole queue. */
+/**
+ * A waiter for permits. Any holder may release next, so the waiters of a node share one {@link QueueView} of the whole queue.
+ * A waiter behind other waiters first watches only the nearest entries, which block it whatever happens before them. A release
+ * therefore does not reach every node with a waiter.
+ */
 final class PermitWaiter extends Waiter {
 
     /*
-     * Threads. This class has no mutable state. Its methods run in the mailbox of the request.
+     * Threads. The methods run in the mailbox of the request, which guards the fields. A watch only sets `near`.
      */
 
-    private final SyncSemaphore semaphore;
+    /** With more entries, the snapshots of all waiters would cost more than the shared view. */
+private static final int MAX_WATCHED = 32;
+
+private final SyncSemaphore semaphore;
+
+private int capacity;
+private boolean usesView;
+
+/** Whether the waiter has seen the start of the queue, or one of the nearest entries has left. */
+private volatile boolean near;
 
     PermitWaiter(LockRequest request, SyncSemaphore semaphore) {
         super(request);
@@ -47,7 +66,7 @@ final class PermitWaiter extends Waiter {
     private void evaluate(MapPage<Contender> page) {
         for (MapEntry<Contender> entry : page.entries()) {
             if (entry.key().equals(SyncSemaphore.CAPACITY)) {
-                int capacity = semaphore.onCapacity(entry.value());
+                capacity = semaphore.onCapacity(entry.value()); near = true;
                 proceed(QueueRule.forPermits(position(), page, capacity));
                 return;
             }
@@ -55,16 +74,40 @@ final class PermitWaiter extends Waiter {
         // Either the store has no capacity yet, or the page ends before the start of the queue.
         whenReplied(
                 semaphore.loadCapacity(),
-                capacity -> proceed(QueueRule.forPermitsOnPartialPage(position(), page, capacity)));
+                loaded -> { capacity = loaded; proceed(QueueRule.forPermitsOnPartialPage(position(), page, loaded)); });
     }
 
     @Override
     protected Subscription watch(List<MapEntry<Contender>> blockers) {
-        return semaphore.view().watch(position().key(), this);
-    }
+        Set<String> keys = new HashSet<>(Set.of(SyncSemaphore.CAPACITY));
+long needed = position().contender().permits();
+for (int i = 0; i < blockers.size() && needed <= capacity && keys.size() <= MAX_WATCHED; i++) {
+ keys.add(blockers.get(i).key());
+ needed += blockers.get(i).value().permits();
+}
+usesView = near || needed <= capacity || blockers.stream().allMatch(entry -> queue().find(entry) != null);
+return usesView ? semaphore.view().watch(position().key(), this)
+ : queue().map().follow(Scope.keys(keys), Version.ABSENT, new NearestWatch(keys.size(), capacity)); }
 
     @Override
     protected boolean watchesWholeQueue() {
-        return true;
+        return usesView;
     }
+
+private final class NearestWatch implements MapListener<Contender> {
+ private final int keys;
+ private final int expectedCapacity;
+
+ NearestWatch(int keys, int expectedCapacity) { this.keys = keys; this.expectedCapacity = expectedCapacity; }
+
+ @Override public void onSnapshot(List<MapEntry<Contender>> entries, Version head) {
+  if (entries.size() < keys || entries.stream().anyMatch(this::isOtherCapacity)) { advance(); }
+ }
+
+ @Override public void onChanges(List<MapChange<Contender>> changes) { advance(); }
+
+ private boolean isOtherCapacity(MapEntry<Contender> entry) { return entry.key().equals(SyncSemaphore.CAPACITY) && entry.value().permits() != expectedCapacity; }
+
+ private void advance() { near = true; wake(); }
+}
 }
