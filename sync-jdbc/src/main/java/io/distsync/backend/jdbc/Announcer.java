@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
  * Tells all nodes about new heads. A notification inside a commit would hold a lock of the whole server until the commit is
  * on disk. This class therefore sends heads afterwards: at once after a quiet time, and then every 5 ms while they accumulate. A heartbeat repairs
  * a lost notification. Thread-safe.
- *
- * <p>A line of a message is {@code topic epoch revision link}. It has no values, because every database user can listen.
+ * 
+ * @see Notice
  */
 final class Announcer {
 
@@ -26,12 +26,15 @@ final class Announcer {
     /** Follows a single head. Nodes that take turns, as with a lock, would otherwise wait for each interval. */
     private static final Duration SHORT_INTERVAL = Duration.ofMillis(1);
 
-    private final Workers workers;
+    /** Beyond this number of unsent notices, a topic announces only its head. */
+private static final int MAX_PENDING = 32;
+
+private final Workers workers;
     private final Feeds feeds;
     private final Scheduler scheduler;
 
     // The monitor of this object guards these fields.
-    private Map<String, Version> pending = new HashMap<>();
+    private Map<String, List<Notice>> pending = new HashMap<>();
     private int announced;
     private boolean active;
 
@@ -44,7 +47,7 @@ final class Announcer {
     /** Announces a head that a call of this node has written or seen. */
     void announce(String topic, Version head) {
         feeds.ifFollowed(topic, feed -> feed.onAnnounced(head));
-        announceToOthers(topic, head);
+        announceToOthers(Notice.ofHead(topic, head));
     }
 
     /**
@@ -58,7 +61,7 @@ final class Announcer {
                     LogRecord.changes(committed.outcomes(), commit.options().logPayloads());
             if (!changes.isEmpty()) {
                 if (!sent) {
-                    announceToOthers(topic, committed.head());
+                    announceToOthers(Notice.ofCommit(topic, changes));
                 }
                 feeds.ifFollowed(topic, feed -> feed.onCommit(changes));
             }
@@ -70,17 +73,11 @@ final class Announcer {
         }
     }
 
-    /** Passes a received line to the feed of its topic. Another client may send anything on the channel. */
+    /** Passes a received line to the feed of its topic. */
     void onReceived(String line) {
-        String[] parts = line.split(" ", -1);
-        feeds.ifFollowed(parts[0], feed -> {
-            try {
-                feed.onAnnounced(
-                        new Version(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3])));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                // The line is not a head.
-            }
-        });
+        feeds.ifFollowed(line.substring(0, Math.max(0, line.indexOf(' '))), feed -> {
+Notice notice = Notice.parse(line);
+if (notice != null) { feed.onNotice(notice); } });
     }
 
     /** Waits until every announced head has been sent, or the timeout has elapsed. */
@@ -91,9 +88,15 @@ final class Announcer {
         }
     }
 
-    private void announceToOthers(String topic, Version head) {
+    private void announceToOthers(Notice notice) {
         synchronized (this) {
-            pending.merge(topic, head, (earlier, later) -> later.isNewerThan(earlier) ? later : earlier);
+            List<Notice> notices = pending.computeIfAbsent(notice.topic(), topic -> new ArrayList<>());
+notices.add(notice);
+if (notices.size() > MAX_PENDING) {
+ Version newest = notices.stream().map(Notice::head).reduce(notice.head(), (a, b) -> b.isNewerThan(a) ? b : a);
+ notices.clear();
+ notices.add(Notice.ofHead(notice.topic(), newest));
+}
             announced++;
             if (active) {
                 return;
@@ -104,17 +107,15 @@ final class Announcer {
     }
 
     private void sendAndPause() {
-        Map<String, Version> heads;
+        Map<String, List<Notice>> notices;
         Duration pause;
         synchronized (this) {
-            heads = pending;
+            notices = pending;
             pause = announced == 1 ? SHORT_INTERVAL : INTERVAL;
             pending = new HashMap<>();
             announced = 0;
         }
-        List<String> lines = new ArrayList<>();
-        heads.forEach(
-                (topic, head) -> lines.add(topic + " " + head.epoch() + " " + head.revision() + " " + head.link()));
+        List<String> lines = notices.values().stream().flatMap(List::stream).map(Notice::toLine).toList();
         var unused = workers.submit("the notification", Workers.Effect.NONE, (dialect, connection) -> {
                     dialect.send(connection, dialect.channel(), lines);
                     return true;

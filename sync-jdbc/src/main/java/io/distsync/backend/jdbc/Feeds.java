@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import java.util.concurrent.Executor;
 import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
 import java.util.ArrayList;
@@ -25,12 +26,17 @@ final class Feeds {
     /** The topics that this node has read and must report as used. */
     private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-    private volatile State state = State.CONNECTING;
+    private final Executor later;
+
+private volatile State state = State.CONNECTING;
+
+/** @param later runs a task when a notice that is on its way should have arrived */
+Feeds(Executor later) { this.later = later; }
 
     /** Starts a follower, and returns the action that removes it. */
     Runnable attach(String topic, Scope scope, Follower follower, TopicFeed.Source source) {
         TopicFeed feed = feeds.compute(topic, (name, present) -> {
-            TopicFeed retained = present == null ? new TopicFeed(source) : present;
+            TopicFeed retained = present == null ? new TopicFeed(topic, source, later) : present;
             retained.retain();
             return retained;
         });

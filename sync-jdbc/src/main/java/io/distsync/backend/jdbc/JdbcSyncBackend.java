@@ -66,7 +66,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final ConnectionPool pool;
     private final HeadWriter writer;
     private final JoinableConnections joinable;
-    private final Feeds feeds = new Feeds();
+    private final Feeds feeds;
     private final Announcer announcer;
     private final Outbox outbox;
     private final JdbcTurns turns;
@@ -79,6 +79,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.settings = settings;
         this.scheduler = scheduler;
         this.database = new Database(dataSource, settings);
+this.feeds = new Feeds(task -> scheduler.schedule(task, settings.heartbeat().dividedBy(2)));
         Watchdog watchdog = new Watchdog(database, scheduler, settings.timeout());
         this.pool = new ConnectionPool(database, scheduler, settings);
         this.workers = new Workers(pool, watchdog, settings.timeout());

@@ -263,7 +263,8 @@ final class Monitor {
         migration.onLayout(pulse.layout());
         turns.setListening(listening);
         for (String topic : topics) {
-            feeds.ifFollowed(topic, feed -> feed.onPolled(pulse.heads().getOrDefault(topic, Version.ABSENT)));
+            Version head = pulse.heads().getOrDefault(topic, Version.ABSENT);
+feeds.ifFollowed(topic, listening ? feed -> feed.onHeartbeat(head) : feed -> feed.onPolled(head));
         }
         if (pulse.needsSweep() && settings.sweeps()) {
             if (withHeads || feeds.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
@@ -19,21 +21,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the commits of one topic to its followers on this node. It reads each commit of another node from the log once,
  * however many followers there are. If it cannot continue its position, the followers receive the head and read for
- * themselves.
+ * themselves. While all followers follow keys, the feed skips the commits of other keys without reading them.
  */
 final class TopicFeed {
 
     /*
      * Threads. Only the tasks of the queue call followers and access the fields, except for `size`.
      *
-     * Invariant. Every follower either receives each commit after `position`, or has been told to read the log. Such a read
+     * Invariant. Every follower either receives each commit in its scope after `position`, or has been told to read the log. Such a read
      * shows as RESYNCING and empties near caches, so the feed finds its position before its followers connect.
+     *
+     * Skipping. The position moves without a read only along a notice that links to it and that no follower needs. Each node
+     * announces its own commits, so notices overtake each other, and a heartbeat overtakes them too. The feed therefore gives
+     * a missing notice some time before it reads the log. It never delays the read for a notice that a follower needs.
      */
 
     /** The read access to the topic. */
     record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log, Follower.LogReader logWithPayloads) {}
 
     private static final int PAGE_SIZE = 1_000;
+private static final int MAX_EARLY_NOTICES = 1_000;
 
     /** No follower has this position, so each follower that receives it reads the log. */
     private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE, 0);
@@ -41,20 +48,30 @@ final class TopicFeed {
     private final SubscriberIndex followers = new SubscriberIndex();
     private final Executor queue = new SerialQueue();
     private final AtomicInteger size = new AtomicInteger();
-    private final Source source;
+    private final String topic;
+private final Source source;
+private final Executor later;
+private final Interest interest;
+
+/** The notices beyond the position that no follower needs, by their previous link. */
+private final Map<Long, Notice> early = new HashMap<>();
 
     private Feeds.State state = Feeds.State.CONNECTING;
     private @Nullable Version position;
     private boolean attached;
     private boolean reading;
 
-    /** Counts the changes of state. The reply to a read from an earlier state is ignored. */
+    /** The last position that the store has confirmed, if the feed has skipped commits since. */
+private @Nullable Version beforeSkipping;
+
+/** Counts the changes of state. The reply to a read from an earlier state is ignored. */
     private int generation;
 
     /** The latest head that was announced during the pending read. */
     private @Nullable Version announced;
 
-    TopicFeed(Source source) {
+    /** @param later runs a task when a notice that is on its way should have arrived */
+TopicFeed(String topic, Source source, Executor later) { this.topic = topic; this.later = later; this.interest = new Interest(topic);
         this.source = source;
     }
 
@@ -71,7 +88,7 @@ final class TopicFeed {
     /** Adds a follower, and starts it as soon as the state of the connection is known. */
     void add(Follower follower, Scope scope, Supplier<Feeds.State> current) {
         queue.execute(() -> {
-            followers.add(follower, scope);
+            followers.add(follower, scope); interest.add(scope);
             if (state == Feeds.State.CONNECTING) {
                 changeState(current.get());
             } else if (attached || state == Feeds.State.DISCONNECTED) {
@@ -81,7 +98,7 @@ final class TopicFeed {
     }
 
     void remove(Follower follower, Scope scope) {
-        queue.execute(() -> followers.remove(follower, scope));
+        queue.execute(() -> { followers.remove(follower, scope); interest.remove(scope); });
     }
 
     /** Accepts a new state of the connection. A follower that connects reads the changes that it has missed. */
@@ -94,7 +111,7 @@ final class TopicFeed {
             return;
         }
         state = next;
-        generation++;
+        generation++; early.clear(); beforeSkipping = null;
         position = null;
         announced = null;
         attached = false;
@@ -123,30 +140,66 @@ final class TopicFeed {
     void onCommit(List<Change> commit) {
         queue.execute(() -> {
             if (position != null && commit.get(0).previousLink() == position.link()) {
-                deliver(commit);
-            } else {
-                announce(last(commit));
+                deliver(commit); skip(); } else { accept(Notice.ofCommit(topic, commit));
             }
         });
     }
 
-    /** Accepts a head from a notification or a reply, which may arrive late. */
+    /** Accepts a notice, which may arrive late or early. */
+void onNotice(Notice notice) { queue.execute(() -> accept(notice)); }
+
+/** Accepts a head from a reply, which may arrive late. */
     void onAnnounced(Version head) {
         queue.execute(() -> announce(head));
     }
 
-    /** Accepts a head that a heartbeat has just read. An older head may reveal that the store was rewound. */
-    void onPolled(Version head) {
-        queue.execute(() -> {
-            if (position == null || head.isNewerThan(position)) {
-                announce(head);
+    /** Accepts the head of a heartbeat while notices arrive. Those of the latest commits may still be on their way. */
+void onHeartbeat(Version head) {
+ queue.execute(() -> {
+  if (interest.coversTopic() || (position != null && !head.isNewerThan(position))) { onPolled(head); }
+  else { later.execute(() -> onAnnounced(head)); }
+ });
+}
+
+/** Accepts a head that the monitor has just read. An older head may reveal that the store was rewound. */
+void onPolled(Version head) { queue.execute(() -> { if (position == null || head.isNewerThan(position)) { announce(head);
             } else if (head.link() != position.link() && !reading) {
                 read(position);
             }
         });
     }
 
-    private void announce(Version head) {
+    private void accept(Notice notice) {
+ if (interest.covers(notice) || early.size() >= MAX_EARLY_NOTICES) {
+  if (notice.isCommit() && hasSkipped(notice.head())) { // another client of the database has sent a false notice
+    position = beforeSkipping;
+  }
+  announce(notice.head());
+ } else if (position == null || notice.head().isNewerThan(position)) {
+  early.put(notice.previousLink(), notice);
+  skip();
+ }
+}
+
+private boolean hasSkipped(Version head) {
+ return position != null && beforeSkipping != null && head.isNewerThan(beforeSkipping) && !head.isNewerThan(position);
+}
+
+/** A follower that was added after a notice arrived has read that commit by itself. */
+private void skip() {
+ while (position != null && !reading && !early.isEmpty()) {
+  Version current = position;
+  Notice next = early.remove(current.link());
+  if (next == null) {
+   early.values().removeIf(notice -> !notice.head().isNewerThan(current));
+   return;
+  }
+  beforeSkipping = beforeSkipping == null ? current : beforeSkipping;
+  position = next.head();
+ }
+}
+
+private void announce(Version head) {
         if (reading) {
             announced = announced == null || head.isNewerThan(announced) ? head : announced;
         } else if (position != null && head.isNewerThan(position)) {
@@ -190,7 +243,7 @@ final class TopicFeed {
                 handler.accept(result);
                 if (next != null) {
                     announce(next);
-                }
+                } skip();
             }
         }));
     }
@@ -206,12 +259,12 @@ final class TopicFeed {
     }
 
     private void deliver(List<Change> commit) {
-        position = last(commit);
+        position = last(commit); beforeSkipping = null;
         followers.deliver(commit);
     }
 
     private void handOver(Version head) {
-        position = head;
+        position = head; beforeSkipping = null;
         followers.forEach(follower -> follower.head(head));
     }
 
