@@ -80,6 +80,11 @@ public abstract class ForwardingSyncBackend implements SyncBackend {
     }
 
     @Override
+    public Version origin() {
+        return backend.origin();
+    }
+
+    @Override
     public SyncBackend unwrap() {
         return backend.unwrap();
     }

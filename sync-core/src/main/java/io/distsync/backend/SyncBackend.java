@@ -97,6 +97,17 @@ public interface SyncBackend extends AutoCloseable {
     }
 
     /**
+     * Returns the {@linkplain Commit#known() known version} for a new commit whose sender knows no version of the topic. The result
+     * {@linkplain Version#isAbsent() is absent}, but a backend may use its link to date the commit. A store that has dropped
+     * topics can then rule out an earlier attempt, and need not reply with {@link CommitResult.TooOld}. This method does not block.
+     *
+     * @since 0.3.0
+     */
+    default Version origin() {
+        return Version.ABSENT;
+    }
+
+    /**
      * Reads the wall clock of the store. Jobs compare the clock of their node with it. The reading is taken between this
      * call and the completion of the stage. The result is empty if the store has no clock apart from that of this process,
      * or does not report it. If the store is unreachable, the stage fails as not applied within a bounded time.

@@ -1,20 +1,20 @@
 package io.distsync.semaphore;
 
-import java.util.Set;
-import io.distsync.backend.Scope;
-import java.util.HashSet;
-import io.distsync.version.Version;
-import io.distsync.MapListener;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
+import io.distsync.MapListener;
 import io.distsync.MapPage;
+import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.LockRequest;
 import io.distsync.internal.queue.QueueRule;
 import io.distsync.internal.queue.Waiter;
+import io.distsync.version.Version;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A waiter for permits. Any holder may release next, so the waiters of a node share one {@link QueueView} of the whole queue.
@@ -28,15 +28,15 @@ final class PermitWaiter extends Waiter {
      */
 
     /** With more entries, the snapshots of all waiters would cost more than the shared view. */
-private static final int MAX_WATCHED = 32;
+    private static final int MAX_WATCHED = 32;
 
-private final SyncSemaphore semaphore;
+    private final SyncSemaphore semaphore;
 
-private int capacity;
-private boolean usesView;
+    private int capacity;
+    private boolean usesView;
 
-/** Whether the waiter has seen the start of the queue, or one of the nearest entries has left. */
-private volatile boolean near;
+    /** Whether the waiter has seen the start of the queue, or one of the nearest entries has left. */
+    private volatile boolean near;
 
     PermitWaiter(LockRequest request, SyncSemaphore semaphore) {
         super(request);
@@ -66,48 +66,66 @@ private volatile boolean near;
     private void evaluate(MapPage<Contender> page) {
         for (MapEntry<Contender> entry : page.entries()) {
             if (entry.key().equals(SyncSemaphore.CAPACITY)) {
-                capacity = semaphore.onCapacity(entry.value()); near = true;
+                capacity = semaphore.onCapacity(entry.value());
+                near = true;
                 proceed(QueueRule.forPermits(position(), page, capacity));
                 return;
             }
         }
         // Either the store has no capacity yet, or the page ends before the start of the queue.
-        whenReplied(
-                semaphore.loadCapacity(),
-                loaded -> { capacity = loaded; proceed(QueueRule.forPermitsOnPartialPage(position(), page, loaded)); });
+        whenReplied(semaphore.loadCapacity(), loaded -> {
+            capacity = loaded;
+            proceed(QueueRule.forPermitsOnPartialPage(position(), page, loaded));
+        });
     }
 
     @Override
     protected Subscription watch(List<MapEntry<Contender>> blockers) {
         Set<String> keys = new HashSet<>(Set.of(SyncSemaphore.CAPACITY));
-long needed = position().contender().permits();
-for (int i = 0; i < blockers.size() && needed <= capacity && keys.size() <= MAX_WATCHED; i++) {
- keys.add(blockers.get(i).key());
- needed += blockers.get(i).value().permits();
-}
-usesView = near || needed <= capacity || blockers.stream().allMatch(entry -> queue().find(entry) != null);
-return usesView ? semaphore.view().watch(position().key(), this)
- : queue().map().follow(Scope.keys(keys), Version.ABSENT, new NearestWatch(keys.size(), capacity)); }
+        long needed = position().contender().permits();
+        for (int i = 0; i < blockers.size() && needed <= capacity && keys.size() <= MAX_WATCHED; i++) {
+            keys.add(blockers.get(i).key());
+            needed += blockers.get(i).value().permits();
+        }
+        usesView = near || needed <= capacity || blockers.stream().allMatch(entry -> queue().find(entry) != null);
+        return usesView
+                ? semaphore.view().watch(position().key(), this)
+                : queue().map().follow(Scope.keys(keys), Version.ABSENT, new NearestWatch(keys.size(), capacity));
+    }
 
     @Override
     protected boolean watchesWholeQueue() {
         return usesView;
     }
 
-private final class NearestWatch implements MapListener<Contender> {
- private final int keys;
- private final int expectedCapacity;
+    private final class NearestWatch implements MapListener<Contender> {
+        private final int keys;
+        private final int expectedCapacity;
 
- NearestWatch(int keys, int expectedCapacity) { this.keys = keys; this.expectedCapacity = expectedCapacity; }
+        NearestWatch(int keys, int expectedCapacity) {
+            this.keys = keys;
+            this.expectedCapacity = expectedCapacity;
+        }
 
- @Override public void onSnapshot(List<MapEntry<Contender>> entries, Version head) {
-  if (entries.size() < keys || entries.stream().anyMatch(this::isOtherCapacity)) { advance(); }
- }
+        @Override
+        public void onSnapshot(List<MapEntry<Contender>> entries, Version head) {
+            if (entries.size() < keys || entries.stream().anyMatch(this::isOtherCapacity)) {
+                advance();
+            }
+        }
 
- @Override public void onChanges(List<MapChange<Contender>> changes) { advance(); }
+        @Override
+        public void onChanges(List<MapChange<Contender>> changes) {
+            advance();
+        }
 
- private boolean isOtherCapacity(MapEntry<Contender> entry) { return entry.key().equals(SyncSemaphore.CAPACITY) && entry.value().permits() != expectedCapacity; }
+        private boolean isOtherCapacity(MapEntry<Contender> entry) {
+            return entry.key().equals(SyncSemaphore.CAPACITY) && entry.value().permits() != expectedCapacity;
+        }
 
- private void advance() { near = true; wake(); }
-}
+        private void advance() {
+            near = true;
+            wake();
+        }
+    }
 }

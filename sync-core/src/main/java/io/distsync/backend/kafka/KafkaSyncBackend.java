@@ -205,6 +205,11 @@ public final class KafkaSyncBackend implements SyncBackend {
     }
 
     @Override
+    public Version origin() {
+        return store.origin();
+    }
+
+    @Override
     @Deprecated
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return store.foresee(head, commit, mutation);

@@ -6,9 +6,11 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.version.Version;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +29,7 @@ final class CommitPlanner<T> {
     /* Threads. Any thread may call attach(), acknowledgeJoined() and latestState(). Only the combiner calls the rest. */
 
     private final TopicFormat<T> format;
+    private final SyncBackend backend;
     private final EntryCache cache = new EntryCache();
     private final long senderId = ThreadLocalRandom.current().nextLong();
     private long sequence;
@@ -35,8 +38,9 @@ final class CommitPlanner<T> {
     /** The latest change of the single state, if a transaction of this node has made it and the cache lacks it. */
     private final AtomicReference<@Nullable Change> joinedState = new AtomicReference<>();
 
-    CommitPlanner(TopicFormat<T> format) {
+    CommitPlanner(TopicFormat<T> format, SyncBackend backend) {
         this.format = format;
+        this.backend = backend;
     }
 
     EntryCache cache() {
@@ -127,7 +131,7 @@ final class CommitPlanner<T> {
     }
 
     Commit commitOf(CommitOperation<T> operation) {
-        return operation.toCommit(nextRequestId(), cache.head());
+        return operation.toCommit(nextRequestId(), known());
     }
 
     Commit commitOf(Draft<T> draft) {
@@ -135,7 +139,7 @@ final class CommitPlanner<T> {
         return new Commit(
                 topic.name(),
                 nextRequestId(),
-                cache.head(),
+                known(),
                 draft.checks(),
                 draft.mutations(),
                 Selection.none(),
@@ -145,5 +149,10 @@ final class CommitPlanner<T> {
 
     RequestId nextRequestId() {
         return new RequestId(senderId, ++sequence);
+    }
+
+    private Version known() {
+        Version head = cache.head();
+        return head.isAbsent() ? backend.origin() : head;
     }
 }

@@ -51,7 +51,7 @@ public final class TopicCalls<T> {
      */
     public TopicCalls(TopicFormat<T> format, ServiceContext context, Object keptReachable) {
         this.client = new TopicClient<>(format, context, keptReachable);
-        this.planner = new CommitPlanner<>(format);
+        this.planner = new CommitPlanner<>(format, context.backend());
         this.functions = new FunctionCaller(format.givenName());
         this.pipeline = new UpdatePipeline<>(client, planner, functions);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Tells all nodes about new heads. A notification inside a commit would hold a lock of the whole server until the commit is
  * on disk. This class therefore sends heads afterwards: at once after a quiet time, and then every 5 ms while they accumulate. A heartbeat repairs
  * a lost notification. Thread-safe.
- * 
+ *
  * @see Notice
  */
 final class Announcer {
@@ -27,9 +27,9 @@ final class Announcer {
     private static final Duration SHORT_INTERVAL = Duration.ofMillis(1);
 
     /** Beyond this number of unsent notices, a topic announces only its head. */
-private static final int MAX_PENDING = 32;
+    private static final int MAX_PENDING = 32;
 
-private final Workers workers;
+    private final Workers workers;
     private final Feeds feeds;
     private final Scheduler scheduler;
 
@@ -76,8 +76,11 @@ private final Workers workers;
     /** Passes a received line to the feed of its topic. */
     void onReceived(String line) {
         feeds.ifFollowed(line.substring(0, Math.max(0, line.indexOf(' '))), feed -> {
-Notice notice = Notice.parse(line);
-if (notice != null) { feed.onNotice(notice); } });
+            Notice notice = Notice.parse(line);
+            if (notice != null) {
+                feed.onNotice(notice);
+            }
+        });
     }
 
     /** Waits until every announced head has been sent, or the timeout has elapsed. */
@@ -91,12 +94,13 @@ if (notice != null) { feed.onNotice(notice); } });
     private void announceToOthers(Notice notice) {
         synchronized (this) {
             List<Notice> notices = pending.computeIfAbsent(notice.topic(), topic -> new ArrayList<>());
-notices.add(notice);
-if (notices.size() > MAX_PENDING) {
- Version newest = notices.stream().map(Notice::head).reduce(notice.head(), (a, b) -> b.isNewerThan(a) ? b : a);
- notices.clear();
- notices.add(Notice.ofHead(notice.topic(), newest));
-}
+            notices.add(notice);
+            if (notices.size() > MAX_PENDING) {
+                Version newest =
+                        notices.stream().map(Notice::head).reduce(notice.head(), (a, b) -> b.isNewerThan(a) ? b : a);
+                notices.clear();
+                notices.add(Notice.ofHead(notice.topic(), newest));
+            }
             announced++;
             if (active) {
                 return;
@@ -115,7 +119,10 @@ if (notices.size() > MAX_PENDING) {
             pending = new HashMap<>();
             announced = 0;
         }
-        List<String> lines = notices.values().stream().flatMap(List::stream).map(Notice::toLine).toList();
+        List<String> lines = notices.values().stream()
+                .flatMap(List::stream)
+                .map(Notice::toLine)
+                .toList();
         var unused = workers.submit("the notification", Workers.Effect.NONE, (dialect, connection) -> {
                     dialect.send(connection, dialect.channel(), lines);
                     return true;

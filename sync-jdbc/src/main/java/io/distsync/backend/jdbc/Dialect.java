@@ -63,7 +63,7 @@ interface Dialect {
      * @param incarnation a number that changes whenever the store may have lost commits
      * @param heads the heads of the requested topics that exist
      */
-    record Pulse(int layout, long incarnation, boolean needsSweep, Map<String, Version> heads) {}
+    record Pulse(int layout, long incarnation, long serverMillis, boolean needsSweep, Map<String, Version> heads) {}
 
     /**
      * The result of a sweep.

@@ -1,6 +1,5 @@
 package io.distsync.backend.jdbc;
 
-import java.util.concurrent.Executor;
 import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** The feeds of the topics that this node follows, by stored name. Thread-safe. */
@@ -28,10 +28,12 @@ final class Feeds {
 
     private final Executor later;
 
-private volatile State state = State.CONNECTING;
+    private volatile State state = State.CONNECTING;
 
-/** @param later runs a task when a notice that is on its way should have arrived */
-Feeds(Executor later) { this.later = later; }
+    /** @param later runs a task when a notice that is on its way should have arrived */
+    Feeds(Executor later) {
+        this.later = later;
+    }
 
     /** Starts a follower, and returns the action that removes it. */
     Runnable attach(String topic, Scope scope, Follower follower, TopicFeed.Source source) {

@@ -1,8 +1,8 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.Scope;
 import java.util.HashMap;
 import java.util.Map;
-import io.distsync.backend.Scope;
 
 /** The keys of a topic that the followers on this node need, as the buckets of a {@link Notice}. Not thread-safe. */
 final class Interest {
@@ -29,7 +29,9 @@ final class Interest {
 
     /** Returns whether a follower may need a change that the notice announces. */
     boolean covers(Notice notice) {
-        return coversTopic() || !notice.isCommit() || notice.buckets().stream().anyMatch(followersByBucket::containsKey);
+        return coversTopic()
+                || !notice.isCommit()
+                || notice.buckets().stream().anyMatch(followersByBucket::containsKey);
     }
 
     private void count(Scope scope, int delta) {

@@ -26,6 +26,11 @@ record JdbcSettings(
         return connections == null ? DEFAULT_CONCURRENT_CALLS : connections;
     }
 
+    /** Returns the time between finding a topic idle and dropping it. */
+    Duration secondLook() {
+        return heartbeat.multipliedBy(3);
+    }
+
     /** Returns the name of a topic in the tables. */
     String stored(String topic) {
         return prefix.isEmpty() ? topic : prefix + SEPARATOR + topic;

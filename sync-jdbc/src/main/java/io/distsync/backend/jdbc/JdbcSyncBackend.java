@@ -79,7 +79,8 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.settings = settings;
         this.scheduler = scheduler;
         this.database = new Database(dataSource, settings);
-this.feeds = new Feeds(task -> scheduler.schedule(task, settings.heartbeat().dividedBy(2)));
+        this.feeds =
+                new Feeds(task -> scheduler.schedule(task, settings.heartbeat().dividedBy(2)));
         Watchdog watchdog = new Watchdog(database, scheduler, settings.timeout());
         this.pool = new ConnectionPool(database, scheduler, settings);
         this.workers = new Workers(pool, watchdog, settings.timeout());
@@ -89,8 +90,7 @@ this.feeds = new Feeds(task -> scheduler.schedule(task, settings.heartbeat().div
         this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
-        Sweeper sweeper =
-                new Sweeper(workers, announcer, outbox, settings.heartbeat().multipliedBy(3), this::expireAndRead);
+        Sweeper sweeper = new Sweeper(workers, announcer, outbox, settings.secondLook(), this::expireAndRead);
         this.turns = new JdbcTurns(database, settings, workers, scheduler);
         this.migration = new Migration(database, workers, settings);
         this.monitor = new Monitor(database, watchdog, settings, workers, feeds, announcer, sweeper, turns, migration);
@@ -184,6 +184,11 @@ this.feeds = new Feeds(task -> scheduler.schedule(task, settings.heartbeat().div
     @Override
     public Optional<Turns> turns() {
         return database.layout() == 1 ? Optional.empty() : Optional.of(turns);
+    }
+
+    @Override
+    public Version origin() {
+        return new Version(0, 0, monitor.serverMillis());
     }
 
     @Override

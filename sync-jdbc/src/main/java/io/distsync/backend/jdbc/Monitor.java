@@ -57,6 +57,7 @@ final class Monitor {
 
     private volatile @Nullable Connection connection;
     private volatile @Nullable Instant unreachableSince;
+    private volatile long serverMillis;
     private volatile Map<String, String> details = Map.of();
 
     // Only the thread accesses these fields.
@@ -98,6 +99,11 @@ final class Monitor {
     @Nullable
     Instant unreachableSince() {
         return unreachableSince;
+    }
+
+    /** Returns the server's time at the latest heartbeat, or 0. */
+    long serverMillis() {
+        return serverMillis;
     }
 
     Map<String, String> details() {
@@ -260,11 +266,12 @@ final class Monitor {
             }
         }
         incarnation = pulse.incarnation();
+        serverMillis = pulse.serverMillis();
         migration.onLayout(pulse.layout());
         turns.setListening(listening);
         for (String topic : topics) {
             Version head = pulse.heads().getOrDefault(topic, Version.ABSENT);
-feeds.ifFollowed(topic, listening ? feed -> feed.onHeartbeat(head) : feed -> feed.onPolled(head));
+            feeds.ifFollowed(topic, listening ? feed -> feed.onHeartbeat(head) : feed -> feed.onPolled(head));
         }
         if (pulse.needsSweep() && settings.sweeps()) {
             if (withHeads || feeds.isEmpty()) {

@@ -1,15 +1,15 @@
 package io.distsync.backend.jdbc;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.List;
-import java.util.HashSet;
 import io.distsync.backend.Change;
 import io.distsync.version.Version;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a notification: {@code topic epoch revision link}, and for a single commit also {@code previousLink buckets}.
@@ -31,7 +31,8 @@ record Notice(String topic, Version head, long previousLink, Set<Integer> bucket
     static Notice ofCommit(String topic, List<Change> commit) {
         Set<Integer> buckets = new HashSet<>();
         commit.forEach(change -> buckets.add(bucket(topic, change.key())));
-        return new Notice(topic, commit.get(commit.size() - 1).version(), commit.get(0).previousLink(), buckets);
+        return new Notice(
+                topic, commit.get(commit.size() - 1).version(), commit.get(0).previousLink(), buckets);
     }
 
     /** Returns {@code null} if the line is not a notice. Another client may send anything on the channel. */
@@ -39,8 +40,15 @@ record Notice(String topic, Version head, long previousLink, Set<Integer> bucket
         String[] parts = line.split(" ", -1);
         try {
             Version head = new Version(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3]));
-            return parts.length < 6 ? ofHead(parts[0], head) : new Notice(parts[0], head, Long.parseLong(parts[4]),
-                    Stream.of(parts[5].split(",", -1)).map(Integer::valueOf).collect(Collectors.toSet()));
+            return parts.length < 6
+                    ? ofHead(parts[0], head)
+                    : new Notice(
+                            parts[0],
+                            head,
+                            Long.parseLong(parts[4]),
+                            Stream.of(parts[5].split(",", -1))
+                                    .map(Integer::valueOf)
+                                    .collect(Collectors.toSet()));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             return null;
         }
@@ -60,7 +68,8 @@ record Notice(String topic, Version head, long previousLink, Set<Integer> bucket
     String toLine() {
         String line = topic + " " + head.epoch() + " " + head.revision() + " " + head.link();
         return isCommit()
-                ? line + " " + previousLink + " " + buckets.stream().map(String::valueOf).collect(Collectors.joining(","))
+                ? line + " " + previousLink + " "
+                        + buckets.stream().map(String::valueOf).collect(Collectors.joining(","))
                 : line;
     }
 }

@@ -99,9 +99,10 @@ final class PostgresArguments {
                 .integer(ascending ? range.limit() + 1 : -range.limit() - 1);
     }
 
-    /** Binds the arguments of {@code sync_commit} from the request id to the selection. */
-    PostgresArguments commit(Commit commit, List<LogRecord.Step> steps) throws SQLException {
-        request(commit);
+    /** Binds the arguments of {@code sync_commit} from the request id to the selection. The binder supplies the known epoch. */
+    PostgresArguments commit(Commit commit, List<LogRecord.Step> steps, PostgresDialect.Binder knownEpoch)
+            throws SQLException {
+        request(commit, knownEpoch);
         checks(commit.checks());
         mutations(commit, steps);
         leases(commit.mutations().stream().map(Mutation::lease).toList());
@@ -126,16 +127,17 @@ final class PostgresArguments {
     PostgresArguments update(Commit commit) throws SQLException {
         Version expected = ((Check.VersionIs) commit.checks().get(0)).version();
         Mutation.Put put = (Mutation.Put) commit.mutations().get(0);
-        request(commit);
+        request(commit, arguments -> arguments.bigint(commit.known().epoch()));
         bigint(commit.known().link()).bytes(StoredText.encode(put.key()));
         bigints(new long[] {expected.epoch(), expected.revision(), expected.link()});
         bytes(put.payload().bytes()).bytes(StoredText.encodeHeaders(commit.headers()));
         return text(put.lease() instanceof LeaseRule.Keep ? "k" : "n");
     }
 
-    private void request(Commit commit) throws SQLException {
+    private void request(Commit commit, PostgresDialect.Binder knownEpoch) throws SQLException {
         bigint(commit.request().sender()).bigint(commit.request().sequence()).bigint(LogRecord.digest(commit));
-        bigint(commit.known().epoch()).bigint(commit.known().revision());
+        knownEpoch.bind(this);
+        bigint(commit.known().revision());
         options(commit.options());
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.error.RejectedException;
 import java.sql.Connection;
@@ -14,15 +15,27 @@ import org.postgresql.util.ServerErrorMessage;
 /** A statement that contains a call of {@code sync_commit}, or of its fast path. */
 final class PostgresCommit {
 
+    /**
+     * The known epoch of a commit whose origin is a time of the server. It locks the head, and gives the epoch of a topic without
+     * changes, unless the commit is so old that a topic could have applied it and been dropped since (ADR 0005).
+     */
+    private static final String EPOCH_OF_NEW_TOPIC = """
+            (SELECT CASE WHEN revision = 0 AND %1$s.sync_now() - ? BETWEEN 0 AND ? THEN epoch ELSE 0 END
+                FROM %1$s.sync_expire_and_read(?, '{}', NULL, NULL, 0, false, ?))""";
+
     private final PostgresDialect dialect;
     private final String general;
     private final String update;
+    private final String dated;
 
     /** The operator builds the statement around the call. */
     PostgresCommit(PostgresDialect dialect, UnaryOperator<String> statement) {
         this.dialect = dialect;
         this.general = statement.apply(dialect.callOf("sync_commit", 28));
         this.update = statement.apply(dialect.callOf("sync_commit_update", 17));
+        String schema = PostgresSchema.quote(dialect.schema());
+        this.dated = statement.apply("SELECT * FROM " + schema + ".sync_commit(?, ?, ?, ?, "
+                + EPOCH_OF_NEW_TOPIC.formatted(schema) + ", ?".repeat(23) + ")");
     }
 
     /** Runs the statement. The binder supplies the arguments that follow the call. */
@@ -31,18 +44,29 @@ final class PostgresCommit {
             throws SQLException {
         List<LogRecord.Step> steps = LogRecord.steps(commit);
         boolean fast = !locking.joined() && PostgresArguments.isUpdate(commit);
+        boolean isDated = !locking.joined() && isDated(commit);
+        PostgresDialect.Binder knownEpoch = isDated
+                ? arguments -> arguments
+                        .bigint(commit.known().link())
+                        .bigint(Math.min(
+                                        commit.options().idleMillis(),
+                                        dialect.secondLook().toMillis())
+                                - 1)
+                        .text(topic)
+                        .millis(locking.timeout())
+                : arguments -> arguments.bigint(commit.known().epoch());
         Set<String> contended = new HashSet<>();
         try {
             return dialect.call(
                     connection,
-                    fast ? update : general,
+                    fast ? update : isDated ? dated : general,
                     locking,
                     arguments -> rest.bind(
                             fast
                                     ? arguments.text(topic).update(commit).millis(locking.timeout())
                                     : arguments
                                             .text(topic)
-                                            .commit(commit, steps)
+                                            .commit(commit, steps, knownEpoch)
                                             .locking(locking)),
                     rows -> new PlaceTable.Reply(
                             PostgresReplies.commit(rows, commit, steps, contended::add), contended));
@@ -54,5 +78,12 @@ final class PostgresCommit {
             }
             throw e;
         }
+    }
+
+    /** A commit with a fence cannot use its origin, because it must lock the fence before the head. */
+    private static boolean isDated(Commit commit) {
+        return commit.known().isAbsent()
+                && commit.known().link() != 0
+                && commit.checks().stream().noneMatch(Check.Fence.class::isInstance);
     }
 }

@@ -79,6 +79,7 @@ final class PostgresDialect implements Dialect {
 
     private final String schema;
     private final int layout;
+    private final Duration secondLook;
     private final boolean readsCommitted;
     private final boolean pooled;
     private final String read;
@@ -99,10 +100,11 @@ final class PostgresDialect implements Dialect {
      * @param readsCommitted whether {@code READ COMMITTED} is the default isolation level
      * @param pooled whether the connections lead to a {@linkplain PostgresPooler pooler}
      */
-    PostgresDialect(String schema, int layout, boolean readsCommitted, boolean pooled) {
+    PostgresDialect(String schema, int layout, Duration secondLook, boolean readsCommitted, boolean pooled) {
         this.pooled = pooled;
         this.schema = schema;
         this.layout = layout;
+        this.secondLook = secondLook;
         this.readsCommitted = readsCommitted;
         this.read = callOf("sync_read", 5);
         this.expireAndRead = callOf("sync_expire_and_read", 7);
@@ -113,8 +115,12 @@ final class PostgresDialect implements Dialect {
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
         this.raiseFence = callOf("sync_raise_fence", 6);
-        this.heartbeat = callOf("sync_heartbeat", 1);
+        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema) + ".sync_now() now";
         this.sweep = callOf("sync_sweep", 3);
+    }
+
+    Duration secondLook() {
+        return secondLook;
     }
 
     String callOf(String function, int arguments) {

@@ -156,7 +156,11 @@ final class PostgresReplies {
             }
         }
         return new Dialect.Pulse(
-                row.getInt("layout"), row.getLong("incarnation"), row.getBoolean("needs_sweep"), heads);
+                row.getInt("layout"),
+                row.getLong("incarnation"),
+                row.getLong("now"),
+                row.getBoolean("needs_sweep"),
+                heads);
     }
 
     static Dialect.Sweep sweep(ResultSet rows) throws SQLException {

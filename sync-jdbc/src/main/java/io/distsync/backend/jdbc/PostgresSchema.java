@@ -78,6 +78,7 @@ final class PostgresSchema {
         return new PostgresDialect(
                 schema,
                 layout,
+                settings.secondLook(),
                 "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")),
                 pooled);
     }

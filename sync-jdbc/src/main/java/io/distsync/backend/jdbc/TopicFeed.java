@@ -1,7 +1,5 @@
 package io.distsync.backend.jdbc;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
@@ -10,7 +8,9 @@ import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +40,7 @@ final class TopicFeed {
     record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log, Follower.LogReader logWithPayloads) {}
 
     private static final int PAGE_SIZE = 1_000;
-private static final int MAX_EARLY_NOTICES = 1_000;
+    private static final int MAX_EARLY_NOTICES = 1_000;
 
     /** No follower has this position, so each follower that receives it reads the log. */
     private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE, 0);
@@ -49,12 +49,12 @@ private static final int MAX_EARLY_NOTICES = 1_000;
     private final Executor queue = new SerialQueue();
     private final AtomicInteger size = new AtomicInteger();
     private final String topic;
-private final Source source;
-private final Executor later;
-private final Interest interest;
+    private final Source source;
+    private final Executor later;
+    private final Interest interest;
 
-/** The notices beyond the position that no follower needs, by their previous link. */
-private final Map<Long, Notice> early = new HashMap<>();
+    /** The notices beyond the position that no follower needs, by their previous link. */
+    private final Map<Long, Notice> early = new HashMap<>();
 
     private Feeds.State state = Feeds.State.CONNECTING;
     private @Nullable Version position;
@@ -62,16 +62,19 @@ private final Map<Long, Notice> early = new HashMap<>();
     private boolean reading;
 
     /** The last position that the store has confirmed, if the feed has skipped commits since. */
-private @Nullable Version beforeSkipping;
+    private @Nullable Version beforeSkipping;
 
-/** Counts the changes of state. The reply to a read from an earlier state is ignored. */
+    /** Counts the changes of state. The reply to a read from an earlier state is ignored. */
     private int generation;
 
     /** The latest head that was announced during the pending read. */
     private @Nullable Version announced;
 
     /** @param later runs a task when a notice that is on its way should have arrived */
-TopicFeed(String topic, Source source, Executor later) { this.topic = topic; this.later = later; this.interest = new Interest(topic);
+    TopicFeed(String topic, Source source, Executor later) {
+        this.topic = topic;
+        this.later = later;
+        this.interest = new Interest(topic);
         this.source = source;
     }
 
@@ -88,7 +91,8 @@ TopicFeed(String topic, Source source, Executor later) { this.topic = topic; thi
     /** Adds a follower, and starts it as soon as the state of the connection is known. */
     void add(Follower follower, Scope scope, Supplier<Feeds.State> current) {
         queue.execute(() -> {
-            followers.add(follower, scope); interest.add(scope);
+            followers.add(follower, scope);
+            interest.add(scope);
             if (state == Feeds.State.CONNECTING) {
                 changeState(current.get());
             } else if (attached || state == Feeds.State.DISCONNECTED) {
@@ -98,7 +102,10 @@ TopicFeed(String topic, Source source, Executor later) { this.topic = topic; thi
     }
 
     void remove(Follower follower, Scope scope) {
-        queue.execute(() -> { followers.remove(follower, scope); interest.remove(scope); });
+        queue.execute(() -> {
+            followers.remove(follower, scope);
+            interest.remove(scope);
+        });
     }
 
     /** Accepts a new state of the connection. A follower that connects reads the changes that it has missed. */
@@ -111,7 +118,9 @@ TopicFeed(String topic, Source source, Executor later) { this.topic = topic; thi
             return;
         }
         state = next;
-        generation++; early.clear(); beforeSkipping = null;
+        generation++;
+        early.clear();
+        beforeSkipping = null;
         position = null;
         announced = null;
         attached = false;
@@ -140,29 +149,40 @@ TopicFeed(String topic, Source source, Executor later) { this.topic = topic; thi
     void onCommit(List<Change> commit) {
         queue.execute(() -> {
             if (position != null && commit.get(0).previousLink() == position.link()) {
-                deliver(commit); skip(); } else { accept(Notice.ofCommit(topic, commit));
+                deliver(commit);
+                skip();
+            } else {
+                accept(Notice.ofCommit(topic, commit));
             }
         });
     }
 
     /** Accepts a notice, which may arrive late or early. */
-void onNotice(Notice notice) { queue.execute(() -> accept(notice)); }
+    void onNotice(Notice notice) {
+        queue.execute(() -> accept(notice));
+    }
 
-/** Accepts a head from a reply, which may arrive late. */
+    /** Accepts a head from a reply, which may arrive late. */
     void onAnnounced(Version head) {
         queue.execute(() -> announce(head));
     }
 
     /** Accepts the head of a heartbeat while notices arrive. Those of the latest commits may still be on their way. */
-void onHeartbeat(Version head) {
- queue.execute(() -> {
-  if (interest.coversTopic() || (position != null && !head.isNewerThan(position))) { onPolled(head); }
-  else { later.execute(() -> onAnnounced(head)); }
- });
-}
+    void onHeartbeat(Version head) {
+        queue.execute(() -> {
+            if (interest.coversTopic() || (position != null && !head.isNewerThan(position))) {
+                onPolled(head);
+            } else {
+                later.execute(() -> onAnnounced(head));
+            }
+        });
+    }
 
-/** Accepts a head that the monitor has just read. An older head may reveal that the store was rewound. */
-void onPolled(Version head) { queue.execute(() -> { if (position == null || head.isNewerThan(position)) { announce(head);
+    /** Accepts a head that the monitor has just read. An older head may reveal that the store was rewound. */
+    void onPolled(Version head) {
+        queue.execute(() -> {
+            if (position == null || head.isNewerThan(position)) {
+                announce(head);
             } else if (head.link() != position.link() && !reading) {
                 read(position);
             }
@@ -170,36 +190,40 @@ void onPolled(Version head) { queue.execute(() -> { if (position == null || head
     }
 
     private void accept(Notice notice) {
- if (interest.covers(notice) || early.size() >= MAX_EARLY_NOTICES) {
-  if (notice.isCommit() && hasSkipped(notice.head())) { // another client of the database has sent a false notice
-    position = beforeSkipping;
-  }
-  announce(notice.head());
- } else if (position == null || notice.head().isNewerThan(position)) {
-  early.put(notice.previousLink(), notice);
-  skip();
- }
-}
+        if (interest.covers(notice) || early.size() >= MAX_EARLY_NOTICES) {
+            if (notice.isCommit()
+                    && hasSkipped(notice.head())) { // another client of the database has sent a false notice
+                position = beforeSkipping;
+            }
+            announce(notice.head());
+        } else if (position == null || notice.head().isNewerThan(position)) {
+            early.put(notice.previousLink(), notice);
+            skip();
+        }
+    }
 
-private boolean hasSkipped(Version head) {
- return position != null && beforeSkipping != null && head.isNewerThan(beforeSkipping) && !head.isNewerThan(position);
-}
+    private boolean hasSkipped(Version head) {
+        return position != null
+                && beforeSkipping != null
+                && head.isNewerThan(beforeSkipping)
+                && !head.isNewerThan(position);
+    }
 
-/** A follower that was added after a notice arrived has read that commit by itself. */
-private void skip() {
- while (position != null && !reading && !early.isEmpty()) {
-  Version current = position;
-  Notice next = early.remove(current.link());
-  if (next == null) {
-   early.values().removeIf(notice -> !notice.head().isNewerThan(current));
-   return;
-  }
-  beforeSkipping = beforeSkipping == null ? current : beforeSkipping;
-  position = next.head();
- }
-}
+    /** A follower that was added after a notice arrived has read that commit by itself. */
+    private void skip() {
+        while (position != null && !reading && !early.isEmpty()) {
+            Version current = position;
+            Notice next = early.remove(current.link());
+            if (next == null) {
+                early.values().removeIf(notice -> !notice.head().isNewerThan(current));
+                return;
+            }
+            beforeSkipping = beforeSkipping == null ? current : beforeSkipping;
+            position = next.head();
+        }
+    }
 
-private void announce(Version head) {
+    private void announce(Version head) {
         if (reading) {
             announced = announced == null || head.isNewerThan(announced) ? head : announced;
         } else if (position != null && head.isNewerThan(position)) {
@@ -243,7 +267,8 @@ private void announce(Version head) {
                 handler.accept(result);
                 if (next != null) {
                     announce(next);
-                } skip();
+                }
+                skip();
             }
         }));
     }
@@ -259,12 +284,14 @@ private void announce(Version head) {
     }
 
     private void deliver(List<Change> commit) {
-        position = last(commit); beforeSkipping = null;
+        position = last(commit);
+        beforeSkipping = null;
         followers.deliver(commit);
     }
 
     private void handOver(Version head) {
-        position = head; beforeSkipping = null;
+        position = head;
+        beforeSkipping = null;
         followers.forEach(follower -> follower.head(head));
     }
 

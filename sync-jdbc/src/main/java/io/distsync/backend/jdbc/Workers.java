@@ -1,11 +1,11 @@
 package io.distsync.backend.jdbc;
 
-import io.distsync.error.SyncException;
 import io.distsync.backend.jdbc.ConnectionPool.Kind;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.SyncException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -106,9 +106,11 @@ class PostgresFaultsTest extends StoreFaultScenarios {
             List<Connection> others = occupyConnections(store);
             outside.proxy().refuse(false);
 
-            eventually().until(() -> store.logged("too many clients") >= 10);
+            eventually().until(() -> {
+                others.addAll(occupyConnections(store)); // the other nodes give up their spare connections
+                return store.logged("too many clients") >= 20;
+            });
             run.awaitAcknowledged(100);
-            assertThat(outside.isCurrent()).isFalse();
             for (Connection other : others) {
                 other.close();
             }

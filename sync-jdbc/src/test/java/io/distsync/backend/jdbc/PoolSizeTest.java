@@ -1,37 +1,38 @@
 package io.distsync.backend.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-import static org.awaitility.Awaitility.await;
 
 class PoolSizeTest {
 
- private static final long SECOND = 1_000_000_000;
+    private static final long SECOND = 1_000_000_000;
 
- private final PoolSize size = new PoolSize(true, 0);
+    private final PoolSize size = new PoolSize(true, 0);
 
- @ParameterizedTest
- @CsvSource({"95, 1, 32", "9, 1, 4", "77, 10, 3", "37, 30, 1", "0, 1, 1"})
- void aBusyPoolTakesItsShareOfTheRoomThatWasMeasuredMeanwhile(int free, int nodes, int expected) {
-  size.setRoom(new Dialect.Room(free, nodes));
-  size.update(true, 0);
-  size.update(false, SECOND);
-  assertThat(size.toGrow()).isOne();
+    @ParameterizedTest
+    @CsvSource({"95, 1, 32", "9, 1, 4", "77, 10, 3", "37, 30, 1", "0, 1, 1"})
+    void aBusyPoolTakesItsShareOfTheRoomThatWasMeasuredMeanwhile(int free, int nodes, int expected) {
+        size.setRoom(new Dialect.Room(free, nodes));
+        size.update(true, 0);
+        size.update(false, SECOND);
+        assertThat(size.toGrow()).isOne();
 
-  size.setRoom(new Dialect.Room(free, nodes));
-  assertThat(size.toGrow()).isEqualTo(expected);
+        size.setRoom(new Dialect.Room(free, nodes));
+        assertThat(size.toGrow()).isEqualTo(expected);
 
-  size.update(false, 6 * SECOND);
-  assertThat(size.toKeep()).isOne();
- }
+        size.update(false, 6 * SECOND);
+        assertThat(size.toKeep()).isOne();
+    }
 
- @Test void rareOverlapsDoNotMakeAPoolBusy() {
-  for (long now = 0; now < 100 * SECOND; now += SECOND) {
-   size.update(true, now);
-   size.update(false, now + SECOND / 50);
-   assertThat(size.dependsOnRoom()).isFalse();
-  }
- }
+    @Test
+    void rareOverlapsDoNotMakeAPoolBusy() {
+        for (long now = 0; now < 100 * SECOND; now += SECOND) {
+            size.update(true, now);
+            size.update(false, now + SECOND / 50);
+            assertThat(size.dependsOnRoom()).isFalse();
+        }
+    }
 }

@@ -1,148 +1,190 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
+import static io.distsync.backend.jdbc.PostgresNodes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.jdbc.PostgresNodes.Node;
+import io.distsync.election.LeadershipListener;
 import io.distsync.election.SyncElections;
 import io.distsync.lock.SyncLocks;
 import io.distsync.shard.ShardListener;
-import java.time.Duration;
-import io.distsync.backend.Selection;
-import io.distsync.election.LeadershipListener;
-import org.junit.jupiter.api.AutoClose;
-import io.distsync.testsupport.tier.ServerTest;
-import io.distsync.backend.Page;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import java.sql.SQLException;
-import io.distsync.testsupport.postgres.PostgresServer;
-import java.util.stream.IntStream;
-import io.distsync.Topic;
-import io.distsync.version.Version;
-import io.distsync.DistributedSync;
 import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
-import static org.awaitility.Awaitility.await;
-import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
-import static io.distsync.backend.jdbc.PostgresNodes.eventually;
-import io.distsync.backend.jdbc.PostgresNodes.Node;
+import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
 import java.sql.Connection;
-import io.distsync.backend.Lease;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Counts the connections of nodes on a server with the default limit. */
 @ServerTest
 class PostgresConnectionsTest {
 
- private static final Topic<String> STATE = Topic.of("state", String.class);
- private static final List<Lease> LEASES = List.of(new Lease("state", "key", "id"));
+    private static final Topic<String> STATE = Topic.of("state", String.class);
+    private static final List<Lease> LEASES = List.of(new Lease("state", "key", "id"));
 
- @AutoClose private static PostgresServer server;
+    @AutoClose
+    private static PostgresServer server;
 
- @AutoClose private final PostgresNodes nodes = new PostgresNodes(server);
+    @AutoClose
+    private PostgresNodes nodes;
 
- @BeforeAll static void startServer() { server = PostgresServer.builder().setting("max_connections", "100").start(); }
+    @BeforeAll
+    static void startServer() {
+        server = PostgresServer.builder().setting("max_connections", "100").start();
+    }
 
- @Test void aNodeGrowsForABurstAndReturnsToTwoConnections() {
-  Node node = nodes.start(builder -> builder);
-  SyncService service = node.service();
-  service.sync(STATE);
-  nodes.closing(SyncLocks.using(service)).tryLock("held", BOUND).orElseThrow();
-  nodes.closing(SyncElections.using(service)).join("election", mock(LeadershipListener.class));
-  nodes.closing(SyncShards.using(service)).join("group", 4, mock(ShardListener.class));
+    @BeforeEach
+    void createDatabase() {
+        nodes = new PostgresNodes(server);
+    }
 
-  eventually().until(() -> { burst(node).join(); return nodes.proxy.connections() >= 5; });
+    @Test
+    void aNodeGrowsForABurstAndReturnsToTwoConnections() {
+        Node node = nodes.start(builder -> builder);
+        SyncService service = node.service();
+        service.sync(STATE);
+        assertThat(nodes.closing(SyncLocks.using(service)).tryLock("held", BOUND))
+                .isPresent();
+        nodes.closing(SyncElections.using(service)).join("election", mock(LeadershipListener.class));
+        nodes.closing(SyncShards.using(service)).join("group", 4, mock(ShardListener.class));
 
-  eventually().until(() -> { node.backend().keepAlive(LEASES).toCompletableFuture().join(); return nodes.proxy.connections() == 2; });
- }
+        eventually().until(() -> {
+            burst(node).join();
+            return nodes.proxy.connections() >= 5;
+        });
 
- @Test @FullBuildTest void thirtyNodesStartBurstAndReconnectWithoutFillingTheServer() {
-  List<Node> fleet = Stream.generate(() -> nodes.start(builder -> builder)).limit(30).toList();
-  for (int round = 0; round < 4; round++) {
-   if (round == 2) { server.restart(); }
-   fleet.stream().map(PostgresConnectionsTest::burst).toList().forEach(CompletableFuture::join);
-  }
+        eventually().until(() -> {
+            node.backend().keepAlive(LEASES).toCompletableFuture().join();
+            return nodes.proxy.connections() == 2;
+        });
+    }
 
-  eventually().until(() -> nodes.proxy.connections() == 60);
-  System.out.println("PEAK " + nodes.proxy.traffic().peakConnections());
-  assertThat(server.log()).doesNotContain("too many clients");
- }
+    @Test
+    @FullBuildTest
+    void thirtyNodesStartBurstAndReconnectWithoutFillingTheServer() {
+        List<Node> fleet =
+                Stream.generate(() -> nodes.start(builder -> builder)).limit(30).toList();
+        for (int round = 0; round < 4; round++) {
+            if (round == 2) {
+                server.restart();
+            }
+            fleet.stream().map(PostgresConnectionsTest::burst).toList().forEach(CompletableFuture::join);
+        }
 
- @Test void anExplicitMaximumAppliesAlsoWithLittleRoom() {
-  limitConnections(8);
-  Node node = nodes.start(builder -> builder.connections(6));
+        eventually().until(() -> nodes.proxy.connections() == 60);
+        assertThat(server.log()).doesNotContain("too many clients");
+    }
 
-  eventually().until(() -> { burst(node).join(); return nodes.proxy.connections() >= 7; });
- }
+    @Test
+    void anExplicitMaximumAppliesAlsoWithLittleRoom() {
+        limitConnections(8);
+        Node node = nodes.start(builder -> builder.connections(6));
 
- @Test void aNodeWithOneConnectionFailsNoCallAndFollowsChanges() {
-  String user = limitConnections(1);
-  Node node = nodes.start(builder -> builder.connections(4).timeout(BOUND));
-  DistributedSync<String> view = node.service().sync(STATE);
-  eventually().until(() -> node.hasFeed("polling"));
-  nodes.proxy.delay(Duration.ofMillis(1));
+        eventually().until(() -> {
+            burst(node).join();
+            return nodes.proxy.connections() >= 7;
+        });
+    }
 
-  reads(node, 200).forEach(CompletableFuture::join);
-  assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
-  JdbcSyncBackend other = nodes.closing(JdbcSyncBackend.builder(server.dataSource(nodes.database)).build());
-  nodes.closing(SyncService.using(other)).send(STATE, "changed");
-  eventually().ignoreExceptions().until(() -> "changed".equals(view.get()));
+    @Test
+    void aNodeWithOneConnectionFailsNoCallAndFollowsChanges() {
+        String user = limitConnections(1);
+        Node node = nodes.start(builder -> builder.connections(4).timeout(BOUND));
+        DistributedSync<String> view = node.service().sync(STATE);
+        eventually().until(() -> node.hasFeed("polling"));
+        nodes.proxy.delay(Duration.ofMillis(1));
 
-  server.execute(nodes.database, "ALTER USER " + user + " CONNECTION LIMIT 2");
-  String sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = '" + user + "'";
-  eventually().until(() -> "2".equals(server.query(nodes.database, sessions)));
- }
+        reads(node, 200).forEach(CompletableFuture::join);
+        assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
+        JdbcSyncBackend other = nodes.closing(
+                JdbcSyncBackend.builder(server.dataSource(nodes.database)).build());
+        nodes.closing(SyncService.using(other)).send(STATE, "changed");
+        eventually().ignoreExceptions().until(() -> "changed".equals(view.get()));
 
- @Test void oneConnectionServesRenewalsAndOtherTopicsBesideALockedTopicAndABacklog() throws SQLException {
-  limitConnections(1);
-  Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
-  Connection application = nodes.closing(server.dataSource(nodes.database).getConnection());
-  application.setAutoCommit(false);
-  node.backend().join(application).lock(List.of(STATE.name()));
-  application.createStatement().execute("SET idle_in_transaction_session_timeout = 0");
-  var waiting = node.service().sendAsync(STATE, "waiting");
-  burst(node).join();
+        server.execute(nodes.database, "ALTER USER " + user + " CONNECTION LIMIT 2");
+        String sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = '" + user + "'";
+        eventually().until(() -> "2".equals(server.query(nodes.database, sessions)));
+    }
 
-  nodes.proxy.delay(Duration.ofMillis(50));
-  List<CompletableFuture<Page>> backlog = reads(node, 500);
-  assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
+    @Test
+    void oneConnectionServesRenewalsAndOtherTopicsBesideALockedTopicAndABacklog() throws SQLException {
+        limitConnections(1);
+        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
+        Connection application = nodes.closing(server.dataSource(nodes.database).getConnection());
+        application.setAutoCommit(false);
+        node.backend().join(application).lock(List.of(STATE.name()));
+        application.createStatement().execute("SET idle_in_transaction_session_timeout = 0");
+        var waiting = node.service().sendAsync(STATE, "waiting");
+        burst(node).join();
 
-  assertThat(backlog).filteredOn(CompletableFuture::isDone).hasSizeLessThan(250);
-  assertThat(waiting).isNotDone();
-  nodes.proxy.delay(Duration.ZERO);
-  application.commit();
-  assertThat(waiting).succeedsWithin(BOUND);
- }
+        nodes.proxy.delay(Duration.ofMillis(50));
+        List<CompletableFuture<Page>> backlog = reads(node, 500);
+        assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
 
- @Test void aRenewalDoesNotWaitForAStatementThatOccupiesTheOnlyConnection() throws SQLException {
-  Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
-  Version head = node.service().map(STATE).put("key", "value").version();
-  server.execute(nodes.database, "ALTER FUNCTION sync_history SET lock_timeout = 0;"
-    + "CREATE OR REPLACE FUNCTION sync_require_complete() RETURNS boolean LANGUAGE sql AS 'SELECT true'");
-  nodes.closing(server.dataSource(nodes.database).getConnection()).createStatement().execute("BEGIN; LOCK TABLE sync_log");
-  var stuck = node.backend().history(STATE.name(), head, 1);
-  eventually().until(() -> nodes.proxy.traffic().calls("sync_history(") == 1);
+        assertThat(backlog).filteredOn(CompletableFuture::isDone).hasSizeLessThan(250);
+        assertThat(waiting).isNotDone();
+        nodes.proxy.delay(Duration.ZERO);
+        application.commit();
+        assertThat(waiting).succeedsWithin(BOUND);
+    }
 
-  assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
-  assertThat(stuck).isNotDone();
- }
+    @Test
+    void aRenewalDoesNotWaitForAStatementThatOccupiesTheOnlyConnection() throws SQLException {
+        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
+        Version head = node.service().map(STATE).put("key", "value").version();
+        server.execute(
+                nodes.database,
+                "ALTER FUNCTION sync_history SET lock_timeout = 0;"
+                        + "CREATE OR REPLACE FUNCTION sync_require_complete() RETURNS boolean LANGUAGE sql AS 'SELECT true'");
+        nodes.closing(server.dataSource(nodes.database).getConnection())
+                .createStatement()
+                .execute("BEGIN; LOCK TABLE sync_log");
+        var stuck = node.backend().history(STATE.name(), head, 1);
+        eventually().until(() -> nodes.proxy.traffic().calls("sync_history(") == 1);
 
- private String limitConnections(int limit) {
-  String user = "user_" + nodes.database;
-  server.execute(nodes.database, "CREATE USER " + user + " CONNECTION LIMIT " + limit + "; GRANT ALL ON ALL TABLES IN SCHEMA public TO " + user);
-  nodes.source.setUser(user);
-  return user;
- }
+        assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
+        assertThat(stuck).isNotDone();
+    }
 
- private static List<CompletableFuture<Page>> reads(Node node, int count) {
-  return Stream.generate(() -> node.backend().read("any", Selection.none()).toCompletableFuture()).limit(count).toList();
- }
+    private String limitConnections(int limit) {
+        String user = "user_" + nodes.database;
+        server.execute(
+                nodes.database,
+                "CREATE USER " + user + " CONNECTION LIMIT " + limit + "; GRANT ALL ON ALL TABLES IN SCHEMA public TO "
+                        + user);
+        nodes.source.setUser(user);
+        return user;
+    }
 
- private static CompletableFuture<Void> burst(Node node) {
-  return CompletableFuture.allOf(IntStream.range(0, 30)
-   .mapToObj(i -> node.service().sendAsync(Topic.of("burst-" + node.hashCode() + "-" + i, String.class), "value"))
-   .toArray(CompletableFuture<?>[]::new));
- }
+    private static List<CompletableFuture<Page>> reads(Node node, int count) {
+        return Stream.generate(
+                        () -> node.backend().read("any", Selection.none()).toCompletableFuture())
+                .limit(count)
+                .toList();
+    }
+
+    private static CompletableFuture<Void> burst(Node node) {
+        return CompletableFuture.allOf(IntStream.range(0, 30)
+                .mapToObj(i ->
+                        node.service().sendAsync(Topic.of("burst-" + node.hashCode() + "-" + i, String.class), "value"))
+                .toArray(CompletableFuture<?>[]::new));
+    }
 }

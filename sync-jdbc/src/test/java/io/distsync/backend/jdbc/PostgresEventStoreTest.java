@@ -23,6 +23,7 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ class PostgresEventStoreTest {
         map.commit(commit -> commit.put("a", "first").put("a", "second").delete("b"));
 
         try (Connection connection = store.connect()) {
-            History history = new PostgresDialect(store.schema(), 1, true, false)
+            History history = new PostgresDialect(store.schema(), 1, Duration.ZERO, true, false)
                     .historyWithPayloads(connection, "texts", Version.ABSENT, 100);
 
             assertThat(((History.Changes) history).changes())

@@ -84,7 +84,7 @@ class PostgresTurnsTest {
     void commitInATurnNamesTheHeadAndTheNextPlaceInItsOwnRoundTrip(String setting) throws SQLException {
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setUrl(PostgresServer.url(proxy.port(), database) + "&" + setting);
-        Dialect dialect = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, true, false);
+        Dialect dialect = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false);
         try (JdbcSyncBackend holder = JdbcSyncBackend.builder(source)
                         .schema(store.schema())
                         .withoutSweeps()
@@ -115,7 +115,8 @@ class PostgresTurnsTest {
     void requestEndsEarlyAfterANotificationOrWithoutAListener() {
         join(turns.request(place(1, "")));
         Place next = place(2, "");
-        String channel = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, true, false).channel();
+        String channel =
+                new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false).channel();
         try (JdbcSyncBackend listening = store.builder(server.port()).build()) {
             eventually().until(() -> listening.info().details().containsKey("feed"));
 
