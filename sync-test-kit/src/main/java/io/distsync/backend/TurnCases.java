@@ -103,6 +103,7 @@ abstract class TurnCases {
     }
 
     @Test
+    @Needs(Capability.TIME)
     @DisplayName("B84: a place expires without requests")
     void placeExpires(StoreUnderTest store, TopicUnderTest topic) {
         Answers.answer(new Waiter(topic, "").turn);
