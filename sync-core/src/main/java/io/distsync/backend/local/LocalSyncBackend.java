@@ -61,7 +61,8 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     private final Duration sweepInterval;
     private final Map<String, SubscriberIndex> subscribers = new ConcurrentHashMap<>();
     private final TopicStores topics = new TopicStores(Epochs.NONE, this::deliver);
-    private final TransactionLocks locks = new TransactionLocks();
+    private final WaitingWriters writers = new WaitingWriters();
+    private final TransactionLocks locks = new TransactionLocks(writers);
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private final LocalTurns turns;
 
@@ -83,7 +84,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         this.time = builder.time;
         this.scheduler = scheduler;
         this.sweepInterval = builder.sweepInterval;
-        this.turns = new LocalTurns(this, time, scheduler);
+        this.turns = new LocalTurns(this, writers, time, scheduler);
     }
 
     /** Creates a backend with the default settings. */
@@ -153,7 +154,8 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     }
 
     private boolean renew(TopicStore store, Lease lease) {
-        locks.requireFree(store.topic());
+        locks.requireFree(store.topic(), lease.hashCode());
+        writers.remove(store.topic(), lease.hashCode());
         return store.keepAlive(lease.key(), lease.id(), time.epochMillis());
     }
 

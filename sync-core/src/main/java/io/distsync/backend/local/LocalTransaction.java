@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * A transaction of a {@link LocalSyncBackend}, for tests of code that uses joined commits. {@link #afterCommit} applies its
  * commits to the store, one after the other, and {@link #close} discards them. It copies each topic that it uses, so it suits
  * only small topics.
+ *
+ * <p>An ordinary write that has found its topic locked precedes the next transaction, which waits for it for less than a second.
  */
 public final class LocalTransaction implements BackendTransaction, AutoCloseable {
 

@@ -17,11 +17,13 @@ import java.util.concurrent.CompletionStage;
 final class LocalTurns extends AbstractTurns {
 
     private final SyncBackend store;
+    private final WaitingWriters writers;
     private final TurnQueues queues;
 
-    LocalTurns(SyncBackend store, TimeSource time, Scheduler scheduler) {
+    LocalTurns(SyncBackend store, WaitingWriters writers, TimeSource time, Scheduler scheduler) {
         super(scheduler);
         this.store = store;
+        this.writers = writers;
         this.queues = new TurnQueues(time::nanos, place -> wake(place.id(), null));
     }
 
@@ -32,6 +34,7 @@ final class LocalTurns extends AbstractTurns {
 
     @Override
     protected CompletionStage<Optional<Page>> doRequest(Place place) {
+        writers.add(place.topic(), place.id().sender());
         return queues.request(place)
                 ? store.read(place.topic(), Selection.keys(place.keys())).thenApply(Optional::of)
                 : CompletableFuture.completedFuture(Optional.empty());
@@ -39,11 +42,13 @@ final class LocalTurns extends AbstractTurns {
 
     @Override
     public void leave(Place place) {
+        writers.remove(place.topic(), place.id().sender());
         queues.leave(place);
     }
 
     void onReply(Commit commit, CommitResult result) {
         if (result instanceof CommitResult.Committed) {
+            writers.remove(commit.topic(), commit.request().sender());
             queues.onCommitted(commit);
         }
     }
