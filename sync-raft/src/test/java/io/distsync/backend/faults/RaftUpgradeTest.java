@@ -5,16 +5,27 @@ import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.raft.RaftStatus;
+import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +89,7 @@ class RaftUpgradeTest {
             awaitClock("a", old.isAtLeast("0.2.0") ? Objects::nonNull : Objects::isNull);
             cluster.restart("b", NEW);
             awaitWritesLedBy(NEW, workload);
+            contendUntilLogHasAPlace("c");
             awaitClock("a", Objects::nonNull);
             WrittenSample during = WrittenSample.write(cluster.on("b"), "during");
             during.assertWholeOn(cluster.on("c"));
@@ -85,6 +97,59 @@ class RaftUpgradeTest {
 
             workload.verify();
             assertWholeEverywhere(before, during);
+        }
+    }
+
+    @Test
+    void newMemberTakesTurnsUnderAnOldLeaderAndIsRolledBack() {
+        cluster.startAll(old);
+        cluster.restart("a", NEW);
+        try (ClusterWorkload workload = new ClusterWorkload(cluster)) {
+            awaitWritesLedBy(old, workload);
+            contendUntilLogHasAPlace("a");
+
+            cluster.restart("a", old);
+            workload.verify();
+        }
+    }
+
+    /** Updates one state on all members at once. Each update must have a revision of its own. */
+    private void contendUntilLogHasAPlace(String member) {
+        String topic = "contended-" + UUID.randomUUID();
+        Queue<Long> revisions = new ConcurrentLinkedQueue<>();
+        await().atMost(Duration.ofMinutes(2)).until(() -> {
+            cluster.names().stream()
+                    .map(name -> CompletableFuture.runAsync(
+                            () -> updateRepeatedly(name, topic, revisions), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            return logContains(member, Command.Queue.Step.APPEND.name());
+        });
+        assertThat(revisions).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    private void updateRepeatedly(String member, String topic, Queue<Long> revisions) {
+        try {
+            for (int i = 0; i < 10; i++) {
+                revisions.add(cluster.on(member)
+                        .update(topic, member, UUID.randomUUID().toString())
+                        .state()
+                        .version()
+                        .revision());
+            }
+        } catch (SyncException e) {
+            // A released member takes no turns, so a call may time out.
+        }
+    }
+
+    private boolean logContains(String member, String text) {
+        try (Stream<Path> files = Files.walk(cluster.directory(member))) {
+            Optional<Path> open = files.filter(file -> file.toString().contains("log_inprogress"))
+                    .findAny();
+            return open.isPresent()
+                    && Files.readString(open.get(), StandardCharsets.ISO_8859_1).contains(text);
+        } catch (IOException | UncheckedIOException e) {
+            return false; // The member has just renamed or deleted a file.
         }
     }
 
