@@ -6,6 +6,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.ServiceContext;
@@ -152,6 +153,23 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     public CommitOutcome<V> commit(Consumer<CommitBuilder<V>> commit) {
         CommitBuilder<V> built = build(commit);
         return runtime.calls().commit(built.checks(), built.mutations(), built.selection());
+    }
+
+    @Override
+    public long add(long delta) {
+        requireOpen();
+        return runtime.calls().add(delta);
+    }
+
+    @Override
+    public CompletableFuture<Long> addAsync(long delta) {
+        requireOpen();
+        return runtime.calls().addAsync(delta);
+    }
+
+    @Override
+    public Turns.Place newPlace(String key) {
+        return runtime.calls().newPlace(key);
     }
 
     @Override

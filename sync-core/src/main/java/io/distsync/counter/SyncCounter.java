@@ -1,8 +1,8 @@
 package io.distsync.counter;
 
-import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.internal.service.RecipeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,18 +11,18 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The value lies within ±(2<sup>53</sup> − 1) and outlives the processes that added to it. Use {@link LeasedCounter}
  * for counts that must end with their process. The value is the state of an ordinary topic of type {@link Long}, so
- * applications can subscribe to it.
+ * applications can subscribe to it. Concurrent additions of one node share a commit, so a subscriber does not see every sum.
  */
 public final class SyncCounter {
 
     private static final String KEY = "";
 
     private final String name;
-    private final SyncMap<Long> map;
+    private final RecipeMap<Long> map;
 
     SyncCounter(String name, SyncMap<Long> map) {
         this.name = name;
-        this.map = map;
+        this.map = RecipeMap.of(map);
     }
 
     /** Returns the name that was passed to {@link SyncCounters#counter}, without the topic prefix. */
@@ -38,12 +38,12 @@ public final class SyncCounter {
      * @throws io.distsync.error.OutcomeUnknownException if the store may or may not have added the delta
      */
     public long add(long delta) {
-        return written(map.commit(commit -> commit.add(KEY, delta)));
+        return map.add(delta);
     }
 
-    /** Performs {@link #add} asynchronously. */
+    /** Performs {@link #add} asynchronously. The future can be cancelled until the addition is sent. */
     public CompletableFuture<Long> addAsync(long delta) {
-        return map.commitAsync(commit -> commit.add(KEY, delta)).thenApply(SyncCounter::written);
+        return map.addAsync(delta);
     }
 
     /** Adds one and returns the new value. */
@@ -61,14 +61,6 @@ public final class SyncCounter {
         return map.read(Selection.keys(KEY)).entries().stream()
                 .mapToLong(entry -> entry.value())
                 .sum();
-    }
-
-    private static long written(CommitOutcome<Long> outcome) {
-        return ((CommitOutcome.Committed<Long>) outcome)
-                .written()
-                .get(0)
-                .versioned()
-                .value();
     }
 
     void close() {

@@ -11,6 +11,7 @@ import io.distsync.ServiceFixture.Capability;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,6 +128,30 @@ public abstract class CounterConformance extends RecipeConformance {
         assertThatThrownBy(counter::increment).isInstanceOf(NotAppliedException.class);
         assertThat(counter.get()).isEqualTo(LARGEST);
         assertThat(counter.decrement()).isEqualTo(LARGEST - 1);
+    }
+
+    @Test
+    @DisplayName("C9: additions that share a commit each receive their own sum or their own rejection")
+    void sharedCommits() {
+        SyncCounter counter = new Node(nodes).counter();
+        assertOwnOutcomes(counter, 1, 2, 3, 4, -5, -6, 0, 7, 1L << 40, 8);
+        assertOwnOutcomes(counter, LARGEST - 3 - counter.get(), 1, 1, 2, 1, 1, -9);
+        assertOwnOutcomes(counter, 0, 0, Long.MAX_VALUE, Long.MAX_VALUE, 2, Long.MIN_VALUE);
+    }
+
+    private static void assertOwnOutcomes(SyncCounter counter, long... deltas) {
+        long sum = counter.get();
+        List<CompletableFuture<Long>> outcomes =
+                LongStream.of(deltas).mapToObj(counter::addAsync).toList();
+        for (int i = 0; i < deltas.length; i++) {
+            if (deltas[i] > LARGEST - sum || deltas[i] < -LARGEST - sum) {
+                assertThatThrownBy(outcomes.get(i)::join).hasCauseInstanceOf(RejectedException.class);
+            } else {
+                sum += deltas[i];
+                assertThat(outcomes.get(i)).succeedsWithin(BOUND).isEqualTo(sum);
+            }
+        }
+        assertThat(counter.get()).isEqualTo(sum);
     }
 
     // --- leased counters --------------------------------------------------------------------------------------------

@@ -8,10 +8,12 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.Turns;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
+import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,6 +94,30 @@ public interface RecipeMap<V> extends SyncMap<V> {
     /** Reads the wall clock of the store; see {@link SyncBackend#readClock}. */
     default CompletionStage<Optional<Instant>> readStoreClock() {
         return context().backend().readClock();
+    }
+
+    /** Adds to the entry with the empty key, and returns the sum after this addition. Concurrent additions share a commit. */
+    long add(long delta);
+
+    /** Starts an {@link #add}. */
+    CompletableFuture<Long> addAsync(long delta);
+
+    /** Returns the turns of the map's store. */
+    default Optional<Turns> turns() {
+        return context().backend().turns();
+    }
+
+    /** Returns a new place, whose turn the next commit of this map that checks the key uses. */
+    Turns.Place newPlace(String key);
+
+    /** Returns the service's timer, whose tasks must not block. */
+    default Scheduler timer() {
+        return context().timer();
+    }
+
+    /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
+    default long deadlineNanos() {
+        return context().deadlineNanos();
     }
 
     /** Commits as {@link #commit} does, but starts no trace. */

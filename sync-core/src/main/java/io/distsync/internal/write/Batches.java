@@ -5,9 +5,16 @@ import io.distsync.internal.context.Dispatcher;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /** Forms batches from the queue of a pipeline. A batch is one operation, or several that can share a commit. */
 final class Batches {
+
+    /** Fewer callers do not justify a delay. */
+    private static final int MIN_MISSING_CALLERS = 4;
+
+    private static final int MAX_PAUSES = 8;
+    private static final long PAUSE_NANOS = 10_000;
 
     private Batches() {}
 
@@ -29,13 +36,36 @@ final class Batches {
             if (next == null) {
                 break;
             }
-            if (!next.sharesCommit()) {
+            if (!next.sharesCommit() || isAdditions(batch) != (next instanceof AddOperation)) {
                 queue.requeue(List.of(next));
                 break;
             }
             extended.add(next);
         }
         return extended;
+    }
+
+    static <T> boolean isAdditions(List<WriteOperation<T, ?>> batch) {
+        return batch.get(0) instanceof AddOperation;
+    }
+
+    /** Returns the length that the queue reaches if all blocked callers of the batch call again. */
+    static <T> int expectedCallers(List<WriteOperation<T, ?>> batch, CombiningLock<WriteOperation<T, ?>> queue) {
+        int blocked = (int) batch.stream().filter(Operation::isBlocking).count();
+        return blocked < MIN_MISSING_CALLERS ? 0 : blocked + queue.queueLength();
+    }
+
+    /** Pauses briefly while callers keep returning. They would otherwise form two groups that each use every second commit. */
+    static void gather(int expected, CombiningLock<?> queue) {
+        int before = -1;
+        for (int pause = 0; expected > 0 && pause < MAX_PAUSES; pause++) {
+            int queued = queue.queueLength();
+            if (queued == before || expected - queued < MIN_MISSING_CALLERS) {
+                return;
+            }
+            before = queued;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
     }
 
     /** Runs the task on a waiting caller of the batch, or on the dispatcher if no caller waits. */

@@ -67,7 +67,7 @@ final class CommitAttempt<T> {
     /** The commit that may take effect, if any. */
     private @Nullable Commit commit;
 
-    /** The source of the commit, or {@code null} for a {@link CommitOperation}. */
+    /** The source of the commit, or {@code null} for a {@link CommitOperation} and for additions. */
     private @Nullable Draft<T> draft;
 
     /** The turn, read, commit or back-off delay that the attempt waits for. */
@@ -184,6 +184,10 @@ final class CommitAttempt<T> {
         if (explicit != null) {
             return planner.commitOf(explicit);
         }
+        if (Batches.isAdditions(batch)) {
+            return AddOperation.toCommit(
+                    batch, planner.nextRequestId(), planner.known());
+        }
         Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
@@ -247,6 +251,7 @@ final class CommitAttempt<T> {
         }
         planner.acknowledge(committed);
         turns.onCommitted(Objects.requireNonNull(commit), committed);
+        int expected = client.isRemote() && Batches.isAdditions(batch) ? Batches.expectedCallers(batch, lock) : 0;
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).complete(committed);
         }
@@ -258,6 +263,7 @@ final class CommitAttempt<T> {
             Duration elapsed = Duration.ofNanos(context.time().nanos() - startedNanos);
             context.metrics().committed(client.givenName(), (int) succeeded, elapsed);
         }
+        Batches.gather(expected, lock);
     }
 
     private void onConflict(Conflict conflict) {
@@ -311,6 +317,9 @@ final class CommitAttempt<T> {
             client.recordFailure(failure);
             prepareRetry();
             backOff(OUTAGE_BACKOFF.delay(retries));
+        } else if (state == CommitState.REJECTED && batch.size() > 1 && Batches.isAdditions(batch)) {
+            AddOperation.separate(batch);
+            lock.requeue(batch);
         } else if (state == CommitState.REJECTED) {
             failAll(failure);
         } else if (before == CommitState.UNCERTAIN) {

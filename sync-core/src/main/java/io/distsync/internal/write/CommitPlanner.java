@@ -151,8 +151,13 @@ final class CommitPlanner<T> {
         return new RequestId(senderId, ++sequence);
     }
 
-    private Version known() {
+    Version known() {
         Version head = cache.head();
         return head.isAbsent() ? backend.origin() : head;
+    }
+
+    /** Returns an id far above those of the commits. Any thread may call this method. */
+    RequestId nextPlaceId() {
+        return new RequestId(senderId, ThreadLocalRandom.current().nextLong(1L << 52, 1L << 53));
     }
 }

@@ -11,6 +11,7 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.Turns;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
@@ -97,6 +98,16 @@ public final class TopicCalls<T> {
     /** Starts a {@link #delete}. */
     public CompletableFuture<Boolean> deleteAsync(String key) {
         return pipeline.start(new Operations.Delete<>(client, key), null);
+    }
+
+    /** Adds to the single state, and returns the sum after this addition. */
+    public long add(long delta) {
+        return pipeline.run(new AddOperation<>(client, delta));
+    }
+
+    /** Starts an {@link #add}. */
+    public CompletableFuture<Long> addAsync(long delta) {
+        return pipeline.start(new AddOperation<>(client, delta), null);
     }
 
     // --- writes with a commit of their own --------------------------------------------------------------------------
@@ -205,6 +216,11 @@ public final class TopicCalls<T> {
     /** Returns the single state as the writes last saw it, or {@code null} if it is not cached. */
     public @Nullable CachedEntry cachedState() {
         return planner.latestState();
+    }
+
+    /** Returns a new place, whose turn the next commit of this node that checks the key uses. */
+    public Turns.Place newPlace(String key) {
+        return new Turns.Place(client.format().topic().name(), planner.nextPlaceId(), List.of(key));
     }
 
     /** Returns the newest version of the topic that the writes have seen. */
