@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -152,6 +153,11 @@ final class DocumentStore implements AutoCloseable {
                 : readCopy(profile, previous).map(stored -> state.with(profile, stored));
     }
 
+    /** All profiles share their turns, because a write also checks other profiles. */
+    RetryTurn newTurn() {
+        return new RetryTurn(map, CURRENT);
+    }
+
     /** Writes the document if no document of the expected state has changed. */
     CommitOutcome<StoredDocument> commit(State expected, ConfigDocument document) {
         StoredDocument stored = StoredDocument.of(document);
@@ -159,7 +165,8 @@ final class DocumentStore implements AutoCloseable {
             for (String profile : expected.snapshot().profiles()) {
                 commit.expect(CURRENT + profile, expected.positions().getOrDefault(profile, Version.ABSENT));
             }
-            commit.put(CURRENT + document.profile(), stored)
+            commit.expectAbsent(RetryTurn.keyOf(CURRENT))
+                    .put(CURRENT + document.profile(), stored)
                     .put(versionKey(document.profile(), document.version()), stored);
         });
         if (outcome instanceof CommitOutcome.Committed<StoredDocument> committed) {

@@ -7,6 +7,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.text.TopicName;
 import io.distsync.time.TimeSource;
 import java.util.List;
@@ -86,9 +87,12 @@ public final class SyncConfig implements AutoCloseable {
     public ConfigResult write(ConfigChange change) {
         change.check(policy);
         List<String> profiles = policy.profilesWith(change.profile());
-        return store.lastSeen(profiles)
-                .flatMap(state -> tryWithoutReading(change, state))
-                .orElseGet(() -> readAndWrite(change, profiles));
+        try (RetryTurn turn = store.newTurn()) {
+            turn.awaitAttempt();
+            return store.lastSeen(profiles)
+                    .flatMap(state -> tryWithoutReading(change, state))
+                    .orElseGet(() -> readAndWrite(change, profiles, turn));
+        }
     }
 
     /**
@@ -117,7 +121,7 @@ public final class SyncConfig implements AutoCloseable {
         }
     }
 
-    private ConfigResult readAndWrite(ConfigChange change, List<String> profiles) {
+    private ConfigResult readAndWrite(ConfigChange change, List<String> profiles, RetryTurn turn) {
         for (int attempt = 1; ; attempt++) {
             DocumentStore.State state = store.read(profiles);
             ConfigDocument current = state.snapshot().document(change.profile());
@@ -135,6 +139,7 @@ public final class SyncConfig implements AutoCloseable {
                         "other profiles changed during " + MAX_ATTEMPTS + " attempts to write " + result.document(),
                         outcome.head());
             }
+            turn.awaitAttempt();
         }
     }
 

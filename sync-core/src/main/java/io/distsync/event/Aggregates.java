@@ -17,6 +17,7 @@ import io.distsync.event.internal.read.StreamReader;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Joinable;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Mutability;
@@ -240,8 +241,8 @@ public final class Aggregates<S, C, E> {
             Thread.currentThread().interrupt();
             throw new NotAppliedException("interrupted while waiting; the command was not handled", e);
         }
-        try {
-            for (int retry = 0; log.topic().time().nanos() - deadlineNanos < 0; retry++) {
+        try (RetryTurn turn = new RetryTurn(log.map(), stream, deadlineNanos)) {
+            for (int retry = 0; turn.awaitAttempt(); retry++) {
                 CommandResult<S, E> result = attempt(stream, commandId, command);
                 if (result != null) {
                     return result;

@@ -18,6 +18,7 @@ import io.distsync.event.internal.format.Totals;
 import io.distsync.event.internal.read.StreamReader;
 import io.distsync.event.internal.read.StreamReader.Slice;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.Fence;
 import java.util.ArrayList;
@@ -32,8 +33,13 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
 
     /** Returns whether the stream had events that were not deleted before. */
     boolean delete(Expected expected) {
-        long deadlineNanos = topic.deadlineNanos();
-        do {
+        try (RetryTurn turn = new RetryTurn(topic.map(), stream)) {
+            return delete(expected, turn);
+        }
+    }
+
+    private boolean delete(Expected expected, RetryTurn turn) {
+        while (turn.awaitAttempt()) {
             List<Slice> newest = reader().backwards(Long.MAX_VALUE, 1).slices();
             long version = newest.isEmpty() ? 0 : newest.get(0).entry().number();
             if (!expected.precondition().matches(version)) {
@@ -45,10 +51,11 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
             Deletion earlier = Deletion.read(topic.map(), stream);
             if (earlier.number() == version
                     || tryMark(newest.get(0), earlier, expected.precondition().fence())) {
+                turn.close();
                 finish(version);
                 return earlier.number() < version;
             }
-        } while (topic.time().nanos() - deadlineNanos < 0);
+        }
         throw new DeadlineExceededException("stream '" + Text.quote(stream)
                 + "' was not deleted within the timeout; the store is slow or the stream is contended");
     }

@@ -14,6 +14,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.job.StoredJobEntry.Definition;
 import io.distsync.version.Limits;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,22 +61,25 @@ final class JobCommands {
     Versioned<StoredJobEntry> update(String name, Consumer<Version> guard, UnaryOperator<Definition> change) {
         String key = Slot.DEFINITION + name;
         await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
-        Optional<Versioned<StoredJobEntry>> current = context.map().get(key);
-        while (true) {
-            Versioned<StoredJobEntry> entry = current.orElseThrow(() -> new UnknownJobException(name));
-            guard.accept(entry.version());
-            Definition changed =
-                    change.apply(Objects.requireNonNull(entry.value().definition()));
-            CommitOutcome<StoredJobEntry> outcome = context.map()
-                    .commit(commit -> commit.expect(key, entry.version())
-                            .put(key, StoredJobEntry.of(changed))
-                            .select(Selection.keys(key)));
-            if (outcome instanceof CommitOutcome.Committed<StoredJobEntry> committed) {
-                await(whenViewHas(outcome.head()));
-                return committed.written().get(0).versioned();
+        try (RetryTurn turn = new RetryTurn(context.map(), key)) {
+            while (turn.awaitAttempt()) {
+                Versioned<StoredJobEntry> entry =
+                        context.map().get(key).orElseThrow(() -> new UnknownJobException(name));
+                guard.accept(entry.version());
+                Definition changed =
+                        change.apply(Objects.requireNonNull(entry.value().definition()));
+                CommitOutcome<StoredJobEntry> outcome = context.map()
+                        .commit(commit -> commit.expect(key, entry.version())
+                                .put(key, StoredJobEntry.of(changed))
+                                .expectAbsent(RetryTurn.keyOf(key)));
+                if (outcome instanceof CommitOutcome.Committed<StoredJobEntry> committed) {
+                    await(whenViewHas(outcome.head()));
+                    return committed.written().get(0).versioned();
+                }
             }
-            current = outcome.selected().entries().stream().findFirst().map(MapEntry::versioned);
         }
+        throw new DeadlineExceededException("job '" + Text.quote(name)
+                + "' was not changed within the timeout; the store is slow or the job is contended");
     }
 
     /** Requests a manual run, and returns its due time. */

@@ -185,8 +185,7 @@ final class CommitAttempt<T> {
             return planner.commitOf(explicit);
         }
         if (Batches.isAdditions(batch)) {
-            return AddOperation.toCommit(
-                    batch, planner.nextRequestId(), planner.known());
+            return AddOperation.toCommit(batch, planner.nextRequestId(), planner.known());
         }
         Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();

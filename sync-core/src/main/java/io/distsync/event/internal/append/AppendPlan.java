@@ -7,14 +7,17 @@ import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.event.internal.read.Receipt;
+import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
+import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The commit for a batch of appends, computed from the assumed tails of their streams. The commit checks these tails,
@@ -33,6 +36,9 @@ final class AppendPlan {
 
     /** The last chunk, the absence of the next chunk, and the former cohort of a {@link Tail}. */
     static final int CHECKS_PER_STREAM = 3;
+
+    /** A node that always wins notices a waiting node within this number of events. */
+    private static final int EVENTS_PER_TURN_CHECK = 4;
 
     private final List<Addition> additions = new ArrayList<>();
     private final List<Verdict> verdicts;
@@ -107,6 +113,23 @@ final class AppendPlan {
         receipts.forEach((key, receipt) -> commit.expectAbsent(key).put(key, receipt.encode(), receiptLease));
         Fencing.addTo(commit, tokens);
         layout.writeTo(commit);
+    }
+
+    /** Adds the checks that reveal waiting nodes, as far as they fit. A waiting node seals a cohort, so members need none. */
+    void watchTurns(CommitBuilder<byte[]> commit, Predicate<String> contended) {
+        int room = Limits.MAX_MUTATIONS
+                - OWN_CHECKS
+                - CHECKS_PER_STREAM * additions.size()
+                - receipts.size()
+                - tokens.size();
+        for (Addition each : division.separate()) {
+            room += each.tail().shared() == null ? 1 : 0;
+            boolean due = each.tail().number() / EVENTS_PER_TURN_CHECK != each.version() / EVENTS_PER_TURN_CHECK;
+            if (room > 0 && !each.events().isEmpty() && (due || contended.test(each.stream()))) {
+                commit.expectAbsent(RetryTurn.keyOf(each.stream()));
+                room--;
+            }
+        }
     }
 
     Verdict verdict(int index) {

@@ -48,7 +48,7 @@ public final class Appender {
      * fail before the next call, so an append needs no timer.
      */
 
-    /** The attempts that contended streams get before the appends behind them have their turn. */
+    /** The attempts that contended streams get before they wait for a turn. */
     private static final int ATTEMPTS_PER_TURN = 4;
 
     /** A trim of short streams can increase the size, so a node reads it again after each such fraction of the limit. */
@@ -60,6 +60,7 @@ public final class Appender {
     private final LeaseOptions receiptLease;
     private final Mailbox mailbox;
     private final AppendQueue queue;
+    private final StreamTurns turns;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Tails tails = new Tails();
     private @Nullable Totals totals;
@@ -72,10 +73,15 @@ public final class Appender {
         this.receiptLease = receiptLease;
         this.queue = new AppendQueue(topic.newYield());
         this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
+        this.turns = new StreamTurns(topic.map(), this::schedule);
     }
 
     public void submit(PendingAppend append) {
         queue.add(append);
+        schedule();
+    }
+
+    private void schedule() {
         if (!scheduled.get() && !scheduled.getAndSet(true)) {
             mailbox.post(this::drain);
         }
@@ -87,22 +93,46 @@ public final class Appender {
 
     /** Returns a future that completes when the submitted appends have been committed or have failed. */
     public CompletableFuture<Void> flush() {
-        return !scheduled.get() && mailbox.size() == 0
+        return turns.isEmpty() && !scheduled.get() && mailbox.size() == 0
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(this::drain, mailbox::post);
+                : CompletableFuture.runAsync(
+                        () -> {
+                            turns.stop();
+                            drain();
+                        },
+                        mailbox::post);
     }
 
     private void drain() {
         scheduled.set(false);
-        int limit = topic.limits().maxPayloadBytes();
-        for (List<PendingAppend> batch = queue.take(limit); !batch.isEmpty(); batch = queue.take(limit)) {
+        for (List<PendingAppend> taken = nextBatch(); !taken.isEmpty(); taken = nextBatch()) {
+            List<PendingAppend> batch = turns.admit(taken);
+            List<PendingAppend> unfinished = List.of();
             try {
-                queue.putBack(commitWithRetries(batch));
+                unfinished = commitWithRetries(batch);
             } catch (RuntimeException | Error e) {
                 tails.endCohort();
                 batch.forEach(each -> each.fail(new OutcomeUnknownException("unexpected error during an append", e)));
             }
+            turns.release(batch);
+            unfinished.forEach(this::onDefeated);
             tails.evictEldest();
+        }
+    }
+
+    private List<PendingAppend> nextBatch() {
+        List<PendingAppend> ready = turns.takeReady();
+        ready.forEach(each -> tails.onConflict(each.stream())); // Other nodes have appended in the meantime.
+        queue.putBack(ready);
+        return queue.take(topic.limits().maxPayloadBytes());
+    }
+
+    /** A command decides again, within a turn of its own. */
+    private void onDefeated(PendingAppend pending) {
+        if (pending.isCommand()) {
+            refuse(pending, tails.version(pending.stream()));
+        } else {
+            turns.setAside(pending);
         }
     }
 
@@ -142,7 +172,10 @@ public final class Appender {
             }
             plan = new AppendPlan(batch, tails, topic.limits().maxPayloadBytes());
             Selection selection = contendedStream == null ? Selection.none() : Tail.selection(contendedStream);
-            outcome = topic.commit(commit -> plan.writeTo(commit.select(selection), receiptLease));
+            outcome = topic.commit(commit -> {
+                plan.writeTo(commit.select(selection), receiptLease);
+                plan.watchTurns(commit, turns::isContended);
+            });
         } catch (SyncException e) {
             tails.endCohort();
             batch.forEach(each -> each.fail(e));

@@ -53,6 +53,14 @@ public final class PendingAppend {
         return append.precondition().isAbsent() ? Tail.EMPTY : append.basis();
     }
 
+    boolean isCommand() {
+        return append.basis() != null;
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
     }
