@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The value lies within ±(2<sup>53</sup> − 1) and outlives the processes that added to it. Use {@link LeasedCounter}
  * for counts that must end with their process. The value is the state of an ordinary topic of type {@link Long}, so
- * applications can subscribe to it. Concurrent additions of one node share a commit, so a subscriber does not see every sum.
+ * applications can subscribe to it. Concurrent additions of one node share a commit.
  */
 public final class SyncCounter {
 

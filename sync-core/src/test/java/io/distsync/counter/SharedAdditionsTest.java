@@ -9,9 +9,11 @@ import io.distsync.Topic;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Scope;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +56,14 @@ class SharedAdditionsTest {
     }
 
     @Test
-    void fiftyAdditionsNeedOneCommitWithTwoMutations() {
+    void fiftyAdditionsNeedOneCommitAndAListenerReceivesEverySum() {
+        List<Long> received = new CopyOnWriteArrayList<>();
+        service.map(Topic.of("counter:x", Long.class))
+                .follow(
+                        Scope.log(),
+                        Version.ABSENT,
+                        changes -> changes.forEach(
+                                change -> received.add(change.versioned().value())));
         List<CompletableFuture<Long>> sums = increments(51);
 
         release();
@@ -62,7 +71,10 @@ class SharedAdditionsTest {
         assertThat(sums)
                 .map(CompletableFuture::join)
                 .isEqualTo(LongStream.rangeClosed(1, 51).boxed().toList());
-        assertThat(commits).map(commit -> commit.mutations().size()).containsExactly(1, 2);
+        assertThat(commits).map(commit -> commit.mutations().size()).containsExactly(1, 50);
+        await().atMost(BOUND)
+                .until(() ->
+                        received.equals(LongStream.rangeClosed(1, 51).boxed().toList()));
     }
 
     @Test

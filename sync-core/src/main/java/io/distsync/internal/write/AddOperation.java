@@ -27,37 +27,21 @@ final class AddOperation<T> extends WriteOperation<T, Long> {
     private final long delta;
     private boolean alone;
     private int mutationIndex;
-    /** The sum of the later additions in the same mutation. */
-    private long laterDeltas;
 
     AddOperation(TopicClient<T> client, long delta) {
         super(client);
         this.delta = delta;
     }
 
-    /**
-     * Merges consecutive additions of one sign into one mutation. The first addition stays separate. Each caller's sum then lies
-     * between two sums whose range the store has checked.
-     */
+    /** Each addition has its own mutation, so listeners receive every sum with the headers of its caller. */
     static <T> Commit toCommit(List<WriteOperation<T, ?>> batch, RequestId request, Version known) {
         List<Mutation> mutations = new ArrayList<>();
         List<Map<String, String>> headers = new ArrayList<>();
-        int from = 0;
-        while (from < batch.size()) {
-            int to = from + 1;
-            while (from > 0 && to < batch.size() && at(batch, from).mergesWith(at(batch, to))) {
-                to++;
-            }
-            long sum = 0;
-            for (int i = to - 1; i >= from; i--) {
-                AddOperation<?> addition = at(batch, i);
-                addition.mutationIndex = mutations.size();
-                addition.laterDeltas = sum;
-                sum += addition.delta;
-            }
-            mutations.add(Mutation.add(KEY, sum));
-            headers.add(batch.get(to - 1).headers());
-            from = to;
+        for (int i = 0; i < batch.size(); i++) {
+            AddOperation<?> addition = at(batch, i);
+            addition.mutationIndex = i;
+            mutations.add(Mutation.add(KEY, addition.delta));
+            headers.add(addition.headers());
         }
         Topic<T> topic = batch.get(0).format().topic();
         return new Commit(
@@ -83,11 +67,6 @@ final class AddOperation<T> extends WriteOperation<T, Long> {
         return (AddOperation<?>) batch.get(index);
     }
 
-    /** Only deltas of 32 bits are merged, so their sum cannot overflow. */
-    private boolean mergesWith(AddOperation<?> other) {
-        return (delta < 0) == (other.delta < 0) && delta == (int) delta && other.delta == (int) other.delta;
-    }
-
     @Override
     boolean sharesCommit() {
         return !alone;
@@ -106,6 +85,6 @@ final class AddOperation<T> extends WriteOperation<T, Long> {
     @Override
     void complete(Committed committed) {
         Change change = Objects.requireNonNull(committed.outcome(mutationIndex));
-        succeed(Objects.requireNonNull(change.payload()).integer() - laterDeltas);
+        succeed(Objects.requireNonNull(change.payload()).integer());
     }
 }

@@ -127,7 +127,7 @@ public final class Appender {
         return queue.take(topic.limits().maxPayloadBytes());
     }
 
-    /** A command decides again, within a turn of its own. */
+    /** {@code Aggregates} catches the refusal of a command, and decides again within a turn of its own. */
     private void onDefeated(PendingAppend pending) {
         if (pending.isCommand()) {
             refuse(pending, tails.version(pending.stream()));
