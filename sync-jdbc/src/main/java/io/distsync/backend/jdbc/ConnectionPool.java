@@ -250,7 +250,10 @@ final class ConnectionPool {
     private boolean needsSecond() {
         boolean overdue =
                 urgent.startable() > 0 && hasElapsed(urgent.waiting.element().sinceNanos(), URGENT_PATIENCE);
-        return !hasSpare() && (overdue || (blocking.running + blocking.startable() > 0 && size.hasRoom()));
+        // An overloaded server also lets single waits for a lock time out, and a new connection would add to its load.
+        boolean stillBlocked =
+                blocking.startable() > 0 && blocking.waiting.element().sinceNanos() - blockedNanos < TICK.toNanos();
+        return !hasSpare() && (overdue || (stillBlocked && size.hasRoom()));
     }
 
     private void closeSurplus() {

@@ -50,8 +50,9 @@ final class PoolSize {
         updatedNanos = nowNanos;
     }
 
+    /** Returns whether the room needs measuring now. A crowded server is spared the statements, because no pool grows on it. */
     boolean dependsOnRoom() {
-        return adaptive && busy;
+        return adaptive && busy && room.free() >= FREE_TO_KEEP * room.nodes();
     }
 
     void setRoom(Dialect.Room current) {

@@ -35,4 +35,14 @@ class PoolSizeTest {
             assertThat(size.dependsOnRoom()).isFalse();
         }
     }
+
+    @Test
+    void aCrowdedServerIsNotMeasuredWithEachHeartbeat() {
+        size.update(true, 0);
+        size.update(true, SECOND);
+        assertThat(size.dependsOnRoom()).isTrue();
+
+        size.setRoom(new Dialect.Room(37, 30));
+        assertThat(size.dependsOnRoom()).isFalse();
+    }
 }
