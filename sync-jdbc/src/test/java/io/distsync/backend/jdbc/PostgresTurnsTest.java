@@ -194,7 +194,7 @@ class PostgresTurnsTest {
                 END LOOP; END $$""";
         store.execute("BEGIN; " + round);
         assertThat(store.holds("pg_stat_get_xact_tuples_returned('sync_place_deadline'::regclass)"
-                        + " + pg_stat_get_xact_tuples_returned('sync_place'::regclass) BETWEEN 1000 AND 30 * 1000"))
+                        + " + pg_stat_get_xact_tuples_returned('sync_place'::regclass) BETWEEN 1000 AND 50 * 1000"))
                 .isTrue();
         store.execute("COMMIT");
         assertThat(store.holds("NOT EXISTS (TABLE sync_place)")).isTrue();

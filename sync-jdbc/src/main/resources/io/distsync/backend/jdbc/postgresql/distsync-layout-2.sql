@@ -65,7 +65,8 @@ RETURNS TABLE (id tid, ticket bigint, sender bigint, sequence bigint, overtaken 
     WHERE topic = p_topic AND deadline > p_now AND deadline < p_now + 2000
 $$;
 
--- Orders the calls that read and change a queue, and returns the time. These calls wait neither for a head nor for the disk.
+-- Orders new places among themselves and with announcements, and returns the time. The holder of this lock waits neither
+-- for a head nor for the disk.
 CREATE OR REPLACE FUNCTION sync_lock_queue(p_topic text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
     v_begun   boolean := sync_begin(false, 500);
@@ -81,27 +82,25 @@ CREATE OR REPLACE FUNCTION sync_request_turn(p_topic text, p_sender bigint, p_se
 RETURNS TABLE (tag text, index integer, epoch bigint, revision bigint, link bigint, key bytea, payload bytea, lease bytea)
 LANGUAGE plpgsql AS $$
 DECLARE
-    v_now  bigint := sync_lock_queue(p_topic);
-    v_last bigint := 0;
-    v_own  tid;
-    place  record;
+    v_begun   boolean := sync_begin(false, 500);
+    v_setting text := set_config('synchronous_commit', 'off', true);
+    v_now     bigint := sync_now();
+    v_id      tid;
+    v_ticket  bigint;
 BEGIN
-    tag := 'ahead';
-    index := 0;
-    FOR place IN SELECT * FROM sync_queue(p_topic, v_now) ORDER BY ticket LOOP
-        IF place.sender = p_sender AND place.sequence = p_sequence THEN
-            v_own := place.id;
-            EXIT;
-        END IF;
-        index := index + (place.keys && p_keys)::integer;
-        v_last := place.ticket;
-    END LOOP;
-    IF v_own IS NULL THEN
-        INSERT INTO sync_place VALUES (p_topic, v_now + p_lifetime, v_last + 1, p_sender, p_sequence, false, p_keys);
-    ELSE -- the row is locked if a commit is ending the place
+    SELECT id, ticket INTO v_id, v_ticket FROM sync_queue(p_topic, v_now) WHERE sender = p_sender AND sequence = p_sequence;
+    IF FOUND THEN -- the row is locked if a commit is ending the place
         UPDATE sync_place SET deadline = v_now + p_lifetime
-            WHERE ctid = (SELECT ctid FROM sync_place WHERE ctid = v_own FOR UPDATE SKIP LOCKED);
+            WHERE ctid = (SELECT ctid FROM sync_place WHERE ctid = v_id FOR UPDATE SKIP LOCKED);
+    ELSE
+        v_now := sync_lock_queue(p_topic);
+        INSERT INTO sync_place
+            SELECT p_topic, v_now + p_lifetime, coalesce(max(ticket), 0) + 1, p_sender, p_sequence, false, p_keys
+            FROM sync_queue(p_topic, v_now)
+            RETURNING ticket INTO v_ticket;
     END IF;
+    SELECT 'ahead', count(*) INTO tag, index FROM sync_queue(p_topic, v_now)
+        WHERE ticket < v_ticket AND keys && p_keys AND (sender, sequence) <> (p_sender, p_sequence);
     RETURN NEXT;
     IF index = 0 THEN -- expiring an overdue entry would need the head, so the commit does that
         RETURN QUERY SELECT replace(r.tag, 'overdue', 'entry'), r.index, r.epoch, r.revision, r.link, r.key, r.payload, r.lease
