@@ -9,7 +9,6 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.StaleTokenException;
-import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SpanOutcomes;
@@ -41,16 +40,6 @@ final class CommitAttempt<T> {
      */
 
     private static final Logger log = LoggerFactory.getLogger(CommitAttempt.class);
-
-    private static final Backoff OUTAGE_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(250));
-
-    /** The delays are short, because a delay only has to give a few competing nodes time for one commit each. */
-    private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofNanos(125_000), Duration.ofMillis(16));
-
-    private static final int IMMEDIATE_CONFLICT_RETRIES = 3;
-
-    /** A node with the turn keeps others waiting, so it delays its retries only if the turn does not help. */
-    private static final int EXTRA_RETRIES_WITH_TURNS = 8;
 
     private final TopicClient<T> client;
     private final CommitPlanner<T> planner;
@@ -284,17 +273,8 @@ final class CommitAttempt<T> {
             prepareRetry();
             batch.forEach(operation -> operation.countConflict(conflict.head()));
             turns.onConflict(batch, conflict);
-            backOff(conflictDelay(client.turns() == null ? retries : retries - EXTRA_RETRIES_WITH_TURNS));
+            backOff(RetryDelays.afterConflict(retries, client.turns() != null));
         }
-    }
-
-    /**
-     * Returns the delay before a retry, counted from 1, that follows a conflict. Only every second retry is delayed: the cache is
-     * probably stale after a delay, so that retry mainly fetches the current state for the next retry.
-     */
-    static Duration conflictDelay(int retry) {
-        int excess = retry - IMMEDIATE_CONFLICT_RETRIES;
-        return excess > 0 && excess % 2 == 1 ? CONFLICT_BACKOFF.delay(excess) : Duration.ZERO;
     }
 
     /** The store has trimmed the request ids that would show whether it has seen the commit. */
@@ -315,7 +295,7 @@ final class CommitAttempt<T> {
         if (!state.isFinal()) {
             client.recordFailure(failure);
             prepareRetry();
-            backOff(OUTAGE_BACKOFF.delay(retries));
+            backOff(RetryDelays.afterOutage(retries));
         } else if (state == CommitState.REJECTED && batch.size() > 1 && Batches.isAdditions(batch)) {
             AddOperation.separate(batch);
             lock.requeue(batch);

@@ -78,9 +78,10 @@ class CommitStateTest {
     @Test
     void everySecondRetryIsDelayedAfterThreeConflicts() {
         assertThat(IntStream.rangeClosed(1, 9)
-                        .filter(retry -> !CommitAttempt.conflictDelay(retry).isZero()))
+                        .filter(retry ->
+                                !RetryDelays.afterConflict(retry, false).isZero()))
                 .containsExactly(4, 6, 8);
-        assertThat(CommitAttempt.conflictDelay(1_000)).isBetween(Duration.ofMillis(8), Duration.ofMillis(16));
+        assertThat(RetryDelays.afterConflict(1_000, true)).isBetween(Duration.ofMillis(8), Duration.ofMillis(16));
     }
 
     private static Conflict conflict(Check check) {
