@@ -351,8 +351,8 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
         /**
          * Sets whether the backend creates missing tables and functions and migrates those of an earlier release, which is the
-         * default. Otherwise, run {@code V1__distsync.sql} and then {@code distsync-layout-2.sql}. The jar has both scripts in
-         * {@code io/distsync/backend/jdbc/postgresql}.
+         * default. Otherwise, run {@code postgresql/V1__distsync.sql} and then {@code layouts/distsync-layout-2.sql}. The jar
+         * has both scripts below {@code io/distsync/backend/jdbc}.
          */
         public Builder createSchema(boolean value) {
             createSchema = value;

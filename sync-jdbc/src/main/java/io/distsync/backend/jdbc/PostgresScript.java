@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** The scripts that create the layouts, in their order. */
 enum PostgresScript {
     LAYOUT_1("postgresql/V1__distsync.sql"),
-    LAYOUT_2("postgresql/distsync-layout-2.sql");
+    LAYOUT_2("layouts/distsync-layout-2.sql");
 
     private final String resource;
 

@@ -17,7 +17,7 @@ import java.util.List;
 /** The steps of the rows of {@link PostgresProceduresTest}. */
 final class PostgresProcedures {
 
-    private static final String SCRIPTS = "sync-jdbc/src/main/resources/io/distsync/backend/jdbc/postgresql/";
+    private static final String SCRIPTS = "sync-jdbc/src/main/resources/io/distsync/backend/jdbc/";
     private static final List<String> TABLES =
             List.of("sync.sync_store", "sync.sync_log", "sync.sync_entry", "sync.sync_fence", "sync.sync_topic");
 
@@ -128,7 +128,7 @@ final class PostgresProcedures {
         assertThatThrownBy(() -> shop.settings("early").openBackend()).isInstanceOf(JdbcSetupException.class);
 
         String searchPath = next("SET search_path");
-        for (String name : List.of("V1__distsync.sql", "distsync-layout-2.sql")) {
+        for (String name : List.of("postgresql/V1__distsync.sql", "layouts/distsync-layout-2.sql")) {
             String script = Repository.read(SCRIPTS + name);
             int block = script.lastIndexOf("DO $$");
             server.execute(DATABASE, searchPath + ";" + script.substring(block, script.indexOf("$$;", block) + 2));

@@ -61,6 +61,7 @@ class JdbcMigrationsTest {
                 asLimitedUser(flyway())
                         .withPropertyValues(
                                 "spring.flyway.user=postgres",
+                                "spring.flyway.validate-migration-naming=true",
                                 "spring.flyway.locations=" + SHIPPED + "," + RESOURCES + "flyway"),
                 1);
     }
@@ -70,7 +71,7 @@ class JdbcMigrationsTest {
         Files.write(
                 migrations.resolve("V3__distsync_layout_2.sql"),
                 new DefaultResourceLoader()
-                        .getResource(SHIPPED + "/distsync-layout-2.sql")
+                        .getResource("classpath:io/distsync/backend/jdbc/layouts/distsync-layout-2.sql")
                         .getContentAsByteArray());
 
         assertHasAllTables(

@@ -11,5 +11,5 @@ databaseChangeLog:
       author: shop
       changes:
         - sqlFile:
-            path: io/distsync/backend/jdbc/postgresql/distsync-layout-2.sql
+            path: io/distsync/backend/jdbc/layouts/distsync-layout-2.sql
             splitStatements: false
