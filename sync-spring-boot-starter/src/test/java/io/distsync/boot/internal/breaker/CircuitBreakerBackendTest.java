@@ -319,7 +319,16 @@ class CircuitBreakerBackendTest {
     @Test
     void onlyKnownMethodsBypassTheBreaker() {
         assertThat(InheritedMethods.of(CircuitBreakerBackend.class))
-                .containsExactly("admin", "close", "follow", "foresee", "openCacheStore", "readClock", "unwrap");
+                .containsExactly(
+                        "admin",
+                        "close",
+                        "follow",
+                        "foresee",
+                        "openCacheStore",
+                        "origin",
+                        "readClock",
+                        "turns",
+                        "unwrap");
     }
 
     private void open(Supplier<RuntimeException> failure) {

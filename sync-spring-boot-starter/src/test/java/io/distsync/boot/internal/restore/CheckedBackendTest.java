@@ -26,7 +26,8 @@ class CheckedBackendTest {
     @Test
     void onlyKnownMethodsBypassTheCheck() {
         assertThat(InheritedMethods.of(CheckedBackend.class))
-                .containsExactly("admin", "close", "foresee", "openCacheStore", "readClock", "unwrap");
+                .containsExactly(
+                        "admin", "close", "foresee", "openCacheStore", "origin", "readClock", "turns", "unwrap");
     }
 
     @ParameterizedTest
