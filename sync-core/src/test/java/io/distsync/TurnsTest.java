@@ -246,6 +246,24 @@ class TurnsTest {
         assertThat(waiting.result().version()).isLessThan(join(backlog).version());
     }
 
+    @Test
+    @DisplayName("S38: nodes in a loop use a turn for several commits, and free it when they stop")
+    void loopsKeepTheirTurn() {
+        List<SyncService> nodes = Stream.generate(() -> open(builder -> builder.time(time)))
+                .limit(4)
+                .toList();
+
+        Together.run(nodes.size(), node -> {
+            for (int i = 0; i < 200; i++) {
+                nodes.get(node).optimisticUpdate(TOPIC, state -> state.plus(1));
+            }
+        });
+
+        assertThat(nodes.get(0).fetchLatest(TOPIC).orElseThrow().value()).isEqualTo(Counter.of(800));
+        assertThat(places).hasSizeBetween(1, 400);
+        awaitNoPlace();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 40})
     @DisplayName(

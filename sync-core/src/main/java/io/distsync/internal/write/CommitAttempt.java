@@ -176,6 +176,7 @@ final class CommitAttempt<T> {
         if (Batches.isAdditions(batch)) {
             return AddOperation.toCommit(batch, planner.nextRequestId(), planner.known());
         }
+        boolean keepsTurn = turns.use(batch);
         Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
@@ -183,7 +184,7 @@ final class CommitAttempt<T> {
             batch = List.copyOf(batch.subList(0, fitting));
         }
         draft = planned;
-        return planner.commitOf(planned);
+        return planner.commitOf(planned, keepsTurn);
     }
 
     /** Sends the commit once, within a span if tracing is on. */
@@ -238,7 +239,7 @@ final class CommitAttempt<T> {
             draft.updateCache(committed);
         }
         planner.acknowledge(committed);
-        turns.onCommitted(Objects.requireNonNull(commit), committed);
+        turns.onCommitted(batch, Objects.requireNonNull(commit), committed);
         int expected = client.isRemote() && Batches.isAdditions(batch) ? Batches.expectedCallers(batch, lock) : 0;
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).complete(committed);

@@ -134,11 +134,12 @@ final class CommitPlanner<T> {
         return operation.toCommit(nextRequestId(), known());
     }
 
-    Commit commitOf(Draft<T> draft) {
+    /** A commit keeps the turn by using another sender than the place. */
+    Commit commitOf(Draft<T> draft, boolean keepsTurn) {
         Topic<T> topic = format.topic();
         return new Commit(
                 topic.name(),
-                nextRequestId(),
+                new RequestId(keepsTurn ? ~senderId : senderId, ++sequence),
                 known(),
                 draft.checks(),
                 draft.mutations(),

@@ -177,7 +177,8 @@ final class TopicClient<T> {
         if (failure != null) {
             text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
         } else if (since == null && delayedByContention) {
-            text.append(" because of contention: other nodes write the same entry. Shorten the update functions,")
+            text.append(" because of contention: the call had to wait for other nodes or transactions that write the")
+                    .append(" same entry. Look for long transactions, slow update functions and paused processes,")
                     .append(" or spread the state over more keys");
         }
         return text.toString();

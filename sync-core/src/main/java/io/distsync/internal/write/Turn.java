@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /** One place of this node in the store's {@link Turns}, with the writes that wait for it. */
 final class Turn<T> {
@@ -36,6 +37,9 @@ final class Turn<T> {
     private volatile long requestedNanos;
     private volatile long startedNanos;
     private volatile boolean ended;
+
+    /** Ends a kept turn unless a further write uses it. */
+    private Scheduler.@Nullable Cancellable pause;
 
     Turn(ServiceContext context, Turns store, Turns.Place place, List<WriteOperation<T, ?>> writes) {
         this.context = context;
@@ -109,19 +113,29 @@ final class Turn<T> {
         }
     }
 
-    /** Ends the turn if the commit has used it. The store has then removed the place, unless it had never granted the turn. */
+    /** Ends the turn if the commit has used it up. The store has then removed the place, unless it had never granted the turn. */
     void afterCommit(Commit commit) {
-        if (!Collections.disjoint(keys, commit.keys())) {
-            if (entries().isPresent()) {
-                ended = true;
-            } else {
-                leave();
-            }
+        if (Collections.disjoint(keys, commit.keys())) {
+            return;
+        }
+        if (entries().isEmpty()) {
+            leave();
+        } else if (commit.request().sender() == place.id().sender()) {
+            ended = true;
+        } else {
+            pause = context.timer().schedule(this::leave, TimeSlice.MAX_PAUSE);
+        }
+    }
+
+    void use() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
         }
     }
 
     boolean isNeeded() {
-        return !ended && !writes.stream().allMatch(Operation::isDone);
+        return !ended && (pause != null || !writes.stream().allMatch(Operation::isDone));
     }
 
     void leave() {

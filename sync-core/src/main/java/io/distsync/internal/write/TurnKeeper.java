@@ -41,7 +41,8 @@ final class TurnKeeper<T> {
     /** A batch takes no further operations after this time, so that its commit arrives within the turn. */
     private static final Duration DRAFT_TIME = Duration.ofMillis(100);
 
-    private static final ThreadLocal<Boolean> OCCUPIES_PLACE = ThreadLocal.withInitial(() -> false);
+    /** The threads that run the functions of a topic with a place. Each write asks, and an empty set is cheaper than a thread-local. */
+    private static final Set<Thread> OCCUPYING = ConcurrentHashMap.newKeySet();
 
     private final TopicClient<T> client;
     private final CommitPlanner<T> planner;
@@ -53,6 +54,8 @@ final class TurnKeeper<T> {
 
     /** The contended keys that this node has written out of turn since its last turn. */
     private final Set<String> overtaken = new HashSet<>();
+
+    private final TimeSlice slice = new TimeSlice();
 
     /** The turns that have started, and that of a batch that waits in line. */
     private volatile List<Turn<T>> held = List.of();
@@ -84,7 +87,7 @@ final class TurnKeeper<T> {
 
     /** Returns how a write that the current thread submits may wait. */
     static WriteOperation.Waiting waitingOf(WriteOperation<?, ?> write) {
-        if (OCCUPIES_PLACE.get()) {
+        if (!OCCUPYING.isEmpty() && OCCUPYING.contains(Thread.currentThread())) {
             return WriteOperation.Waiting.NEVER;
         }
         return write.isBlocking() ? WriteOperation.Waiting.ASIDE : WriteOperation.Waiting.IN_LINE;
@@ -212,6 +215,7 @@ final class TurnKeeper<T> {
     }
 
     private Turn<T> newTurn(Turns store, List<WriteOperation<T, ?>> writes) {
+        slice.onQueued(client.context().time().nanos());
         List<String> keys = writes.stream()
                 .flatMap(write -> write.keys().stream())
                 .distinct()
@@ -229,6 +233,15 @@ final class TurnKeeper<T> {
         turn.entries().ifPresent(page -> planner.cache().recordEarlierRead(turn.keys(), page));
     }
 
+    /** Records that the batch is about to be drafted, and returns whether its commit keeps the turn for a further one. */
+    boolean use(List<WriteOperation<T, ?>> batch) {
+        if (held.size() != 1 || batch.stream().noneMatch(this::hasTurn)) {
+            return false;
+        }
+        held.get(0).use();
+        return slice.onPlanning(client.context().time().nanos());
+    }
+
     /** Applies the operations of the batch, within a limited time if other nodes may be waiting. */
     Draft<T> draft(List<WriteOperation<T, ?>> batch) {
         if (held.isEmpty() && aside.isEmpty()) {
@@ -236,12 +249,13 @@ final class TurnKeeper<T> {
         }
         TimeSource time = client.context().time();
         long deadlineNanos = time.nanos() + DRAFT_TIME.toNanos();
-        boolean outer = OCCUPIES_PLACE.get();
-        OCCUPIES_PLACE.set(true);
+        boolean outermost = OCCUPYING.add(Thread.currentThread());
         try {
             return planner.draft(batch, () -> time.nanos() - deadlineNanos < 0);
         } finally {
-            OCCUPIES_PLACE.set(outer);
+            if (outermost) {
+                OCCUPYING.remove(Thread.currentThread());
+            }
         }
     }
 
@@ -260,25 +274,34 @@ final class TurnKeeper<T> {
         }
     }
 
-    void onCommitted(Commit commit, CommitResult.Committed committed) {
-        if (overtaken.size() > Limits.MAX_MUTATIONS) {
-            overtaken.clear();
-        }
-        Turns store = client.turns();
-        for (int i = 0; store != null && i < committed.outcomes().size(); i++) {
-            Change change = committed.outcome(i);
-            if (change != null && isContended(store, change.key()) && !hasTurn(change.key())) {
-                overtaken.add(change.key());
+    void onCommitted(List<WriteOperation<T, ?>> batch, Commit commit, CommitResult.Committed committed) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (batch.get(i).isConditional()) {
+                recordOvertaking(committed);
+                break;
             }
         }
         if (held.isEmpty()) {
             client.recordNoContention();
         } else {
+            slice.onCommitted(client.context().time().nanos());
             held.forEach(turn -> turn.afterCommit(commit));
         }
     }
 
-    /** Ends the turns of the current attempt, unless their writes did not fit into its commit. */
+    private void recordOvertaking(CommitResult.Committed committed) {
+        if (overtaken.size() > Limits.MAX_MUTATIONS) {
+            overtaken.clear();
+        }
+        Turns store = client.turns();
+        for (Change change : committed.outcomes()) {
+            if (store != null && change != null && isContended(store, change.key()) && !hasTurn(change.key())) {
+                overtaken.add(change.key());
+            }
+        }
+    }
+
+    /** Ends the turns of the current attempt, unless they are kept or their writes did not fit into its commit. */
     void release() {
         if (!held.isEmpty()) {
             held.stream().filter(turn -> !turn.isNeeded()).forEach(Turn::leave);
