@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class ConnectionPool {
 
     /** The queue in which a call waits. Only common calls run beside others of their kind. */
     enum Kind {
-        /** Overtakes the other calls, and gets a second connection if the only one stays occupied. */
+        /** Overtakes the other calls, and gets a further connection if the others stay occupied. */
         URGENT,
         /** Waits for a lock. It gets a second connection if the server has room, or else a part of the time of the only one. */
         BLOCKING,
@@ -80,6 +81,9 @@ final class ConnectionPool {
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(50);
 
+    /** Limits the threads that a data source without a timeout can block. */
+    private static final int MAX_CONNECTING = 8;
+
     private final Database database;
     private final Scheduler scheduler;
     private final Duration timeout;
@@ -96,6 +100,7 @@ final class ConnectionPool {
     private final Deque<Idle> idle = new ArrayDeque<>();
     private int lent;
     private boolean opening;
+    private int connecting;
     private boolean refused;
     private boolean urgentWasLast;
     private boolean ticking;
@@ -108,6 +113,7 @@ final class ConnectionPool {
     private long failedToGrowNanos = System.nanoTime() - PAUSE_AFTER_REFUSAL.toNanos();
     private long neededSecondNanos = System.nanoTime() - KEEP_SECOND.toNanos();
     private long blockedNanos = System.nanoTime();
+    private long openingNanos;
 
     ConnectionPool(Database database, Scheduler scheduler, JdbcSettings settings) {
         this.database = database;
@@ -204,8 +210,12 @@ final class ConnectionPool {
         int startable = urgent.startable() + blocking.startable() + common.startable();
         size.update(lent + startable > 1, System.nanoTime());
         if (!opening && (sessions.isEmpty() ? startable > 0 : mayGrow(startable))) {
-            threads.execute(this::open);
+            if (connecting < MAX_CONNECTING) {
+                threads.execute(this::open);
+                connecting++;
+            }
             opening = true;
+            openingNanos = System.nanoTime();
         }
         closeSurplus();
         if (!ticking && (startable > 0 || hasSpare())) {
@@ -214,9 +224,19 @@ final class ConnectionPool {
         }
     }
 
-    private synchronized void tick() {
-        ticking = false;
-        dispatch();
+    /** Also stops waiting for a connection that is overdue, so that the next call makes a new attempt. */
+    private void tick() {
+        Duration limit =
+                timeout.multipliedBy(2).plus(database.dialect() == null ? Database.SETUP_TIMEOUT : Duration.ZERO);
+        List<Request> failed;
+        synchronized (this) {
+            ticking = false;
+            failed = opening && hasElapsed(openingNanos, limit) ? onOpenFailed(openingNanos, false) : List.of();
+            dispatch();
+        }
+        failed.forEach(request -> request.borrower()
+                .fail(new BackendUnavailableException(
+                        "the data source has not opened a connection within " + limit.toMillis() + " ms")));
     }
 
     private @Nullable Loan nextLoan() {
@@ -243,17 +263,17 @@ final class ConnectionPool {
     }
 
     private boolean mayGrow(int startable) {
-        return ((startable > 0 && sessions.size() < size.toGrow()) || needsSecond())
+        return ((startable > 0 && sessions.size() < size.toGrow()) || needsAnother())
                 && hasElapsed(failedToGrowNanos, PAUSE_AFTER_REFUSAL);
     }
 
-    private boolean needsSecond() {
+    private boolean needsAnother() {
         boolean overdue =
                 urgent.startable() > 0 && hasElapsed(urgent.waiting.element().sinceNanos(), URGENT_PATIENCE);
         // An overloaded server also lets single waits for a lock time out, and a new connection would add to its load.
         boolean stillBlocked =
                 blocking.startable() > 0 && blocking.waiting.element().sinceNanos() - blockedNanos < TICK.toNanos();
-        return !hasSpare() && (overdue || (stillBlocked && size.hasRoom()));
+        return hasSpare() ? overdue && size.hasRoom() : overdue || (stillBlocked && size.hasRoom());
     }
 
     private void closeSurplus() {
@@ -271,8 +291,13 @@ final class ConnectionPool {
         try {
             session = database.connect(timeout);
         } catch (Throwable e) {
-            onOpenFailed(start, e).forEach(request -> request.borrower().fail(e));
+            onOpenFailed(start, database.hasFailedWith(e, Dialect.ErrorKind.CONNECTION_LIMIT))
+                    .forEach(request -> request.borrower().fail(e));
             return;
+        } finally {
+            synchronized (this) {
+                connecting--;
+            }
         }
         onOpened(session);
     }
@@ -291,11 +316,11 @@ final class ConnectionPool {
     }
 
     /** Returns the calls that fail. A call that has only just arrived gets an attempt of its own. */
-    private synchronized List<Request> onOpenFailed(long start, Throwable failure) {
+    private synchronized List<Request> onOpenFailed(long start, boolean serverIsFull) {
         opening = false;
         List<Request> failed = List.of();
         if (sessions.isEmpty()) {
-            refused = database.hasFailedWith(failure, Dialect.ErrorKind.CONNECTION_LIMIT);
+            refused = serverIsFull;
             failed = removeWaiting(request ->
                     request.sinceNanos() - start <= 0 || hasElapsed(request.sinceNanos(), timeout.dividedBy(2)));
         } else {

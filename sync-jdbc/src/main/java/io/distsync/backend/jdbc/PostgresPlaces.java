@@ -91,7 +91,9 @@ final class PostgresPlaces implements PlaceTable {
         } catch (PSQLException e) {
             // The driver does not tell which statement has failed. Only an error inside the commit proves a rollback.
             ServerErrorMessage error = e.getServerErrorMessage();
-            if (error == null || String.valueOf(error.getWhere()).matches("(?s).*sync_commit(_update)?\\(text,.*")) {
+            if (error == null
+                    || String.valueOf(error.getWhere())
+                            .matches("(?s).*sync_(commit|commit_update|use_turn|expire_and_read)\\(text,.*")) {
                 throw e;
             }
             throw new SQLException(e.getMessage(), "40003", e);

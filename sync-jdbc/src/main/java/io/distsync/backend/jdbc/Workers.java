@@ -73,6 +73,13 @@ final class Workers {
         }
     }
 
+    /** A lock timeout after the commit makes the outcome unknown, but leaves the connection intact. */
+    private static boolean hasOnlyMissedALock(Database.Session session, SQLException error) {
+        return error.getCause() instanceof SQLException cause
+                && session.dialect().classify(cause) == Dialect.ErrorKind.LOCKED
+                && Database.isRolledBack(session, cause);
+    }
+
     private final class Attempt<R> implements ConnectionPool.Borrower {
         private final CompletableFuture<R> result = new CompletableFuture<>();
         private final String action;
@@ -124,7 +131,9 @@ final class Workers {
                 throw e;
             } catch (SQLException e) {
                 boolean rolledBack = Database.isRolledBack(session, e);
-                reusable = rolledBack && session.dialect().classify(e) != Dialect.ErrorKind.READ_ONLY;
+                reusable = rolledBack
+                        ? session.dialect().classify(e) != Dialect.ErrorKind.READ_ONLY
+                        : hasOnlyMissedALock(session, e);
                 if (!reusable) {
                     pool.discardConnections(); // the others probably lead to the same server
                 }

@@ -3,7 +3,10 @@ package io.distsync.backend.jdbc;
 import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
 import static io.distsync.backend.jdbc.PostgresNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.atLeast;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,6 +166,30 @@ class PostgresConnectionsTest {
 
         assertThat(node.backend().keepAlive(LEASES)).succeedsWithin(BOUND);
         assertThat(stuck).isNotDone();
+    }
+
+    @Test
+    void aConnectionAttemptThatHangsDoesNotStopTheNode() throws SQLException {
+        CompletableFuture<Connection> hanging = new CompletableFuture<>();
+        nodes.closing(() -> hanging.cancel(false));
+        DataSource source = mock(DataSource.class);
+        Connection first = nodes.source.getConnection();
+        when(source.getConnection())
+                .thenReturn(first)
+                .thenAnswer(call -> hanging.join())
+                .thenAnswer(call -> nodes.source.getConnection());
+        JdbcSyncBackend backend = nodes.closing(JdbcSyncBackend.builder(source)
+                .withoutSweeps()
+                .timeout(Duration.ofSeconds(2))
+                .build());
+        backend.connect();
+
+        first.close();
+
+        assertThat(nodes.closing(SyncService.builder(backend).timeout(BOUND).build())
+                        .fetchLatest(STATE))
+                .isEmpty();
+        verify(source, atLeast(3)).getConnection();
     }
 
     private String limitConnections(int limit) {

@@ -162,7 +162,9 @@ BEGIN
     DELETE FROM sync_place WHERE ctid = ANY (ARRAY(
         SELECT ctid FROM sync_place WHERE topic = p_topic AND deadline > v_now AND sender = p_sender AND sequence = p_sequence
         FOR UPDATE SKIP LOCKED));
-    PERFORM sync_announce_turns(p_topic, p_channel);
+    IF FOUND THEN
+        PERFORM sync_announce_turns(p_topic, p_channel);
+    END IF;
 END $$;
 
 -- Deletes the expired places of all topics.
