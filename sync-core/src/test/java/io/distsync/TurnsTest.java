@@ -264,6 +264,29 @@ class TurnsTest {
         awaitNoPlace();
     }
 
+    @Test
+    @DisplayName(
+            "S38: an update succeeds although other keys push its version out of the log during each run of its function")
+    void slowUpdateBesideABusyKey() {
+        SyncMap<Counter> quiet = open().map(TOPIC);
+        SyncMap<Counter> busy = open().map(TOPIC);
+        AtomicInteger runs = new AtomicInteger();
+        quiet.put("cold", Counter.ZERO);
+
+        Versioned<Counter> updated = quiet.update("cold", state -> {
+            if (runs.incrementAndGet() < 3) {
+                Stream.generate(() -> busy.putAsync("hot", Counter.ZERO))
+                        .limit(3_000)
+                        .toList()
+                        .forEach(Nodes::join);
+            }
+            return state.plus(1);
+        });
+
+        assertThat(updated.value()).isEqualTo(Counter.of(1));
+        assertThat(runs).hasValue(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 40})
     @DisplayName(

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the version that identifies this change
  * @param previousLink the link of the preceding change in the topic, or 0 for the first change of a history
  * @param previous the version of the entry before this change, or {@link Version#ABSENT} if the entry did not exist
- * @param payload the written value; {@code null} for a delete, an expiry, or a write to a topic with a keys-only log
+ * @param payload the written value; {@code null} for a delete, an expiry, or a write to a topic with a keys-only log,
+ *     unless the listener {@linkplain ChangeListener#wantsPayloads asks for it}
  * @param request the request id of the commit, or {@link RequestId#NONE} for an expiry
  * @param index the zero-based position among the changes of the commit
  * @param count the number of changes in the commit

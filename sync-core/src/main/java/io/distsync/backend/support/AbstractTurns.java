@@ -66,7 +66,7 @@ public abstract class AbstractTurns implements Turns {
         }
     }
 
-    /** Has all waiting requests repeated. A backend calls it when it closes, because a closed scheduler ends no wait. */
+    /** Has all waiting requests repeated. A backend can call it when it closes, so that they fail at once. */
     protected final void wakeAll() {
         waiting.keySet().forEach(place -> wake(place, null));
     }

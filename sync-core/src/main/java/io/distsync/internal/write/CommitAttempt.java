@@ -278,14 +278,23 @@ final class CommitAttempt<T> {
         }
     }
 
-    /** The store has trimmed the request ids that would show whether it has seen the commit. */
+    /**
+     * The store has trimmed the request ids that would show whether it has seen the commit. A draft is sent once more as a new
+     * commit, because a busy topic could advance as far during each run of its functions.
+     */
     private void onTooOld(Version head) {
         planner.cache().invalidateAll();
         planner.cache().recordHead(head);
         if (state == CommitState.ABANDONED) {
             failAll(new OutcomeUnknownException("topic '" + client.givenName() + "' has advanced to " + head
                     + ", and the store no longer knows whether it applied the commit"));
+        } else if (draft != null && !draft.isResent()) {
+            draft.markResent();
+            retries++;
+            state = CommitState.IN_FLIGHT;
+            commit = planner.commitOf(draft, false);
         } else {
+            turns.onOutrun(batch);
             prepareRetry();
         }
     }

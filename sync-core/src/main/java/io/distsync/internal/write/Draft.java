@@ -37,6 +37,7 @@ final class Draft<T> {
     private Map<String, String> currentHeaders = Map.of();
     private long payloadBytes;
     private int operationCount;
+    private boolean resent;
 
     Draft(TopicFormat<T> format, EntryCache cache, int expectedSize) {
         this.format = format;
@@ -46,6 +47,14 @@ final class Draft<T> {
 
     int operationCount() {
         return operationCount;
+    }
+
+    boolean isResent() {
+        return resent;
+    }
+
+    void markResent() {
+        resent = true;
     }
 
     List<Check> checks() {

@@ -211,7 +211,7 @@ final class TurnKeeper<T> {
     /** Returns the batch that has waited in line, with the writes that have arrived in the meantime. */
     List<WriteOperation<T, ?>> afterWait(List<WriteOperation<T, ?>> batch) {
         held.forEach(this::begin);
-        return List.copyOf(Batches.extend(batch, lock));
+        return List.copyOf(withReturnedWrites(Batches.extend(batch, lock)));
     }
 
     private Turn<T> newTurn(Turns store, List<WriteOperation<T, ?>> writes) {
@@ -272,6 +272,12 @@ final class TurnKeeper<T> {
                 client.recordContention();
             }
         }
+    }
+
+    /** Records that other nodes have replaced the whole log within one round trip. They probably write the same keys. */
+    void onOutrun(List<WriteOperation<T, ?>> batch) {
+        held.stream().filter(turn -> !turn.hasEnded()).forEach(Turn::afterConflict);
+        batch.stream().filter(BatchableOperation.class::isInstance).forEach(WriteOperation::markNeedsTurn);
     }
 
     void onCommitted(List<WriteOperation<T, ?>> batch, Commit commit, CommitResult.Committed committed) {
