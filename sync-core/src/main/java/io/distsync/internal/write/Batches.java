@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Forms batches from the queue of a pipeline. A batch is one operation, or several that can share a commit. */
+/** Forms and handles the batches of a pipeline. A batch is one operation, or several that can share a commit. */
 final class Batches {
 
     /** Fewer callers do not justify a delay. */
@@ -66,6 +66,17 @@ final class Batches {
             before = queued;
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    /** Marks all operations as sent. Marks none and returns {@code false} if an operation was cancelled. */
+    static <T> boolean markAllSent(List<WriteOperation<T, ?>> batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (!batch.get(i).markSent()) {
+                batch.subList(0, i).forEach(Operation::markUnsent);
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Runs the task on a waiting caller of the batch, or on the dispatcher if no caller waits. */

@@ -161,7 +161,7 @@ final class CommitAttempt<T> {
             return;
         }
         Commit planned = plan();
-        if (!client.isAborted() && markAllSent()) {
+        if (!client.isAborted() && Batches.markAllSent(batch)) {
             state = CommitState.IN_FLIGHT;
             commit = planned;
             step = send(planned);
@@ -386,17 +386,6 @@ final class CommitAttempt<T> {
                 return;
             }
         }
-    }
-
-    /** Marks all operations as sent. Marks none and returns {@code false} if an operation was cancelled. */
-    private boolean markAllSent() {
-        for (int i = 0; i < batch.size(); i++) {
-            if (!batch.get(i).markSent()) {
-                batch.subList(0, i).forEach(Operation::markUnsent);
-                return false;
-            }
-        }
-        return true;
     }
 
     /** Fails the operations that have no outcome yet, and drops the cached state on which they were planned. */
