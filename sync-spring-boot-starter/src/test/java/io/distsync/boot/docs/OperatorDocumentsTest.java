@@ -75,7 +75,7 @@ class OperatorDocumentsTest {
                 }
                 seen[0]++;
                 if (!(name.group(4) != null
-                        ? Pattern.compile("(TABLE|FUNCTION) " + name.group(4) + "\\b")
+                        ? Pattern.compile("(TABLE|FUNCTION|TYPE) " + name.group(4) + "\\b")
                                         .matcher(schema)
                                         .find()
                                 || meters.values().stream().anyMatch(row -> row.contains("`" + name.group(4)))

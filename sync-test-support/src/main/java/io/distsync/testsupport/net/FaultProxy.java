@@ -247,6 +247,10 @@ public final class FaultProxy implements AutoCloseable {
             client.setTcpNoDelay(true);
             upstream.setTcpNoDelay(true);
             links.add(link);
+            if (isRefusing()) { // A cut may have missed this connection while it was being opened.
+                link.reset();
+                return;
+            }
             link.start();
         } catch (IOException e) {
             link.close(); // The server is down, so the client is disconnected.
