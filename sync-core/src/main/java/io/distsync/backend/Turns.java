@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Lets the nodes that contend for a key write one after the other. A turn is only advice: the store evaluates each commit by its
- * checks, whoever has the turn, and it may lose all places at any time.
+ * checks alone, and it may lose all places at any time.
  *
  * <p>The store keeps a queue of places for each topic. A place <em>has the turn</em> if no earlier place shares a key with it. A
  * place ends in one of three ways:

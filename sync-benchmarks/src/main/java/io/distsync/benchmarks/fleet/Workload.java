@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the nodes of a fleet do.
+ * The workload of a fleet.
  *
  * @param <T> the contender's way to connect a node
  * @param name the end of the name on the command line

@@ -5,7 +5,7 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
 
 /**
- * What the operations of one or more turns have cost.
+ * The cost of the operations of one or more runs.
  *
  * @param operations the number of completed operations
  * @param calls the number of calls to the store

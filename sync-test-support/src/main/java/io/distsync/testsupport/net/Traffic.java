@@ -3,7 +3,7 @@ package io.distsync.testsupport.net;
 import java.util.Map;
 
 /**
- * What has passed a {@link CountingProxy} in a period.
+ * The traffic through a {@link CountingProxy} in a period.
  *
  * @param callsByName the number of calls for each name that the {@link Protocol} gives
  * @param bytesSent the bytes from the clients
