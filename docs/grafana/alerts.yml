@@ -95,7 +95,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} commits are waiting in the outbox, which drops entries at 100,000 (per slot on Redis Cluster)"
+          summary: "{{ $value }} commits are waiting in the outbox, which drops commits when it is full"
+          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
+      - alert: SyncBroadcastLost
+        expr: sum by (application) (increase(sync_broadcast_lost_commits_total[15m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} commits were dropped from the outbox, so consumers of Kafka miss them"
           runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
       - alert: SyncLocksLost
         expr: >-
@@ -217,6 +224,14 @@ groups:
           severity: critical
         annotations:
           summary: "Projection {{ $labels.projection }} of {{ $labels.store }} has failed"
+          runbook: docs/operations/runbook-recipes.md#a-projection-has-stopped-or-lags
+      - alert: SyncProjectionStalled
+        expr: max by (application, store, projection) (sync_projection_stalled_seconds) > 300
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Projection or handler {{ $labels.projection }} of {{ $labels.store }} makes no progress"
           runbook: docs/operations/runbook-recipes.md#a-projection-has-stopped-or-lags
       - alert: SyncProjectionBehind
         expr: max by (application, store, projection) (sync_projection_lag_revisions) > 10000

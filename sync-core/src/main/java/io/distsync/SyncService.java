@@ -395,7 +395,7 @@ public final class SyncService implements AutoCloseable {
         long deadlineNanos = context.time().nanos() + context.shutdownGrace().toNanos();
         List<TopicRuntime<?>> openTopics = runtimes.all();
         openTopics.forEach(runtime -> runtime.calls().rejectNewCalls());
-        openTopics.forEach(runtime -> runtime.calls().awaitIdle(deadlineNanos));
+        openTopics.forEach(runtime -> runtime.awaitWrites(deadlineNanos));
         openTopics.forEach(TopicRuntime::close);
         context.close(deadlineNanos);
         if (ownsBackend) {

@@ -309,6 +309,17 @@ class ArchitectureTest {
             .because("the Kafka client is an optional dependency");
 
     @ArchTest
+    static final ArchRule onlyKafkasPublicApiIsUsed = noClasses()
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.apache.kafka..")
+                    .and(resideOutsideOfPackages(
+                            "org.apache.kafka.clients.[admin|consumer|producer]",
+                            "org.apache.kafka.common",
+                            "org.apache.kafka.common.[config|errors|header|serialization]")))
+            .because(
+                    "the application chooses the client's version, and Kafka changes its other packages without notice");
+
+    @ArchTest
     static final ArchRule springStaysOut = noClasses()
             .that()
             .resideOutsideOfPackages(REDIS, KAFKA)

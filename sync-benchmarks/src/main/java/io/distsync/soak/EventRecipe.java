@@ -62,7 +62,7 @@ final class EventRecipe implements Recipe {
         counts = MapReadModel.of(
                 node.service(), "soak-counts", Long.class, event -> Set.of(event.stream()), this::count);
         projection = store.projection("counts", counts).start(elections);
-        store.handler("mails", EventHandlerOptions.fromBeginning(), (event, token) -> {
+        store.blockingHandler("mails", EventHandlerOptions.fromBeginning(), (event, token) -> {
                     context.observations().add("handled events");
                     context.handledEvents().reach(event.stream(), event.number());
                 })

@@ -42,6 +42,15 @@ public record BackendInfo(
     public static final String UNLIMITED = "unlimited";
 
     /**
+     * The key of a detail that is present while commits wait for locks of other transactions. Its value is the number of
+     * milliseconds within which the store applies or refuses such a commit. A call whose timeout ends meanwhile waits for that
+     * reply, so that its outcome is known.
+     *
+     * @since 0.3.0
+     */
+    public static final String LOCK_WAIT_MILLIS = "lockWaitMillis";
+
+    /**
      * The key of the {@linkplain #details detail} by which a backend declares the most bytes that its store can hold, as a
      * decimal number. A restore refuses a larger backup before it writes anything.
      */
@@ -81,6 +90,14 @@ public record BackendInfo(
      * @since 0.3.0
      */
     public static final String FAILOVER_LOSES = "failoverLoses";
+
+    /**
+     * The key of the {@linkplain #details detail} by which a backend reports how many commits it has given up {@linkplain
+     * #broadcast broadcasting} since its start, as a decimal number. The detail is absent while there are none.
+     *
+     * @since 0.3.0
+     */
+    public static final String LOST_BROADCASTS = "lostBroadcasts";
 
     public BackendInfo {
         if (maxPayloadBytes < 1) {

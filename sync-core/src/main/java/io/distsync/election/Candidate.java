@@ -139,8 +139,13 @@ final class Candidate implements Candidacy {
     public void close() {
         CompletableFuture<Void> left = leave();
         if (!isListenerThread()) {
-            elections.runtime().awaitHandOver(left);
+            elections.runtime().awaitHandOver(left, this::isInTerm);
         }
+    }
+
+    /** Returns whether a term has begun whose listener has not yet returned from {@code revoked}. */
+    boolean isInTerm() {
+        return term != null;
     }
 
     boolean isListenerThread() {

@@ -157,7 +157,7 @@ public final class SyncElections implements AutoCloseable {
             runtime.callbacks().execute(this::close);
             return;
         }
-        runtime.awaitHandOver(left);
+        runtime.awaitHandOver(left, () -> candidates.stream().anyMatch(Candidate::isInTerm));
         CloseAwaiter.await(CloseAwaiter.all(candidates.stream().map(Candidate::abandon)));
         Set.copyOf(views).forEach(DefaultElectionView::close);
         runtime.close();

@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.election.SyncElections;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,6 +25,14 @@ public sealed interface EventConsumer extends AutoCloseable permits Projection, 
 
     /** Returns the last known status, without I/O. */
     ProjectionStatus status();
+
+    /**
+     * Returns how long this node has seen events wait while their checkpoint has not moved, whatever the cause. The time is
+     * zero while the consumer is idle or stopped, and before this node has started it. Performs no I/O.
+     *
+     * @since 0.3.0
+     */
+    Duration timeWithoutProgress();
 
     /**
      * Returns a future that completes when the consumer has passed the position. It fails only if the consumer closes;

@@ -3,7 +3,9 @@ package io.distsync.event;
 import io.distsync.election.SyncElections;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Performs a side effect for each event of an event store, in order and at least once. Every node defines the same
@@ -18,7 +20,24 @@ public final class EventHandler implements EventConsumer {
 
     private final Projection delivery;
 
-    /** The side effect of an event. */
+    /**
+     * The side effect of an event, which completes later.
+     *
+     * @since 0.3.0
+     */
+    @FunctionalInterface
+    public interface AsyncAction<E> {
+
+        /**
+         * Starts the effect. The parameters are those of {@link Action#handle}.
+         *
+         * @return a stage that completes with the effect, such as {@code mono.toFuture()}. Its failure counts like an
+         *     exception. The next event waits for it, and it is cancelled if it outlasts the shutdown
+         */
+        CompletionStage<?> handle(RecordedEvent<E> event, FencingToken token) throws Exception;
+    }
+
+    /** The side effect of an event, which is complete when the call returns. */
     @FunctionalInterface
     public interface Action<E> {
 
@@ -51,6 +70,16 @@ public final class EventHandler implements EventConsumer {
     @Override
     public ProjectionStatus status() {
         return delivery.status();
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @since 0.3.0
+     */
+    @Override
+    public Duration timeWithoutProgress() {
+        return delivery.timeWithoutProgress();
     }
 
     @Override

@@ -55,6 +55,15 @@ public final class EventHandlerOptions {
         return new EventHandlerOptions(start, processing.withRetryTime(value), true);
     }
 
+    /**
+     * Returns a copy with another {@linkplain ProjectionOptions#withStallTime stall time}, for effects that may take longer than 30 seconds.
+     *
+     * @since 0.3.0
+     */
+    public EventHandlerOptions withStallTime(Duration value) {
+        return new EventHandlerOptions(start, processing.withStallTime(value), hasRetryTime);
+    }
+
     /** Returns a copy that handles only some event types. */
     public EventHandlerOptions withFilter(EventFilter value) {
         return new EventHandlerOptions(start, processing.withFilter(value), hasRetryTime);

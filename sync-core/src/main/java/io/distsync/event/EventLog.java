@@ -299,7 +299,7 @@ final class EventLog<E> {
     /** Waits until projections have stopped and left their elections, unless the caller is a handler. */
     void awaitHandOver(CompletableFuture<Void> left) {
         if (!work.isHandlerThread()) {
-            runtime.awaitHandOver(left);
+            runtime.awaitHandOver(left, work::isBusy);
         }
     }
 
@@ -311,7 +311,7 @@ final class EventLog<E> {
         topic.map().close();
         CompletableFuture<Void> delivered = work.suspend();
         if (!work.isHandlerThread()) {
-            runtime.awaitCallbacks(delivered);
+            runtime.awaitCallbacks(delivered, work::isBusy);
         }
         readThreads.close();
         runtime.close();

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -21,6 +22,15 @@ public sealed interface EventProcessing permits EventWork {
      */
     void beginStartup();
 
+    /**
+     * Keeps the higher versions of projections from replacing the active generation until the stage completes normally.
+     * They still build their generation. A version switches earlier only if no older node runs and a caller waits in
+     * {@link Projection#whenProcessed}. Call this method before the projections start.
+     *
+     * @since 0.3.0
+     */
+    void switchVersionsAfter(CompletionStage<?> ready);
+
     /** Announces a shutdown. The work continues, but failures no longer count against events. */
     void beginShutdown();
 
@@ -35,4 +45,18 @@ public sealed interface EventProcessing permits EventWork {
 
     /** Interrupts the handlers that are still running, except the caller. */
     void interrupt();
+
+    /**
+     * Returns whether events are being passed to a handler, a read model or a subscriber.
+     *
+     * @since 0.3.0
+     */
+    boolean isBusy();
+
+    /**
+     * Returns whether an event handler or a projection with a shared read model has been started and not closed.
+     *
+     * @since 0.3.0
+     */
+    boolean hasSharedConsumers();
 }

@@ -375,8 +375,7 @@ public final class EventStore<E> implements AutoCloseable {
     /**
      * Defines a projection. It runs after {@link Projection#start}, which the Spring Boot starter calls for beans.
      *
-     * @param retryTime the sum of the growing delays between the attempts at a failing event, after which the policy
-     *     applies: 0 to 1 day. Each event gets at least three attempts
+     * @param retryTime the {@linkplain ProjectionOptions#withRetryTime retry time}, from 0 to 1 day
      * @throws IllegalArgumentException if this object already has an open projection with that name
      */
     public Projection projection(String name, ReadModel<E> model, FailurePolicy policy, Duration retryTime) {
@@ -397,13 +396,35 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     /**
-     * Defines an event handler. It runs after {@link EventHandler#start}, which the Spring Boot starter calls for beans.
+     * Defines an event handler that waits for the future of each effect. It runs after {@link EventHandler#start}, which the Spring Boot starter calls for beans.
      * If the cluster does not know the name yet, this call stores the handler's start. It waits for the store, and does
      * not fail if the store is unavailable; the first owner then stores the start.
      *
      * @throws IllegalArgumentException if this object already has an open projection or event handler with that name
+     * @since 0.3.0
      */
+    public EventHandler asyncHandler(String name, EventHandlerOptions options, EventHandler.AsyncAction<E> action) {
+        return blockingHandler(name, options, new AwaitedAction<>(action));
+    }
+
+    /**
+     * Defines a {@link #blockingHandler}.
+     *
+     * @deprecated The action can discard a future or a {@code Mono} unnoticed, which loses the event. Use
+     *     {@link #asyncHandler} for such an action, and otherwise {@link #blockingHandler}.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // The caller must choose between the two replacements.
     public EventHandler handler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
+        return blockingHandler(name, options, action);
+    }
+
+    /**
+     * Variant of {@link #asyncHandler} for an action that blocks until its effect is complete.
+     *
+     * @since 0.3.0
+     */
+    public EventHandler blockingHandler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
         ArgumentChecks.name("handler name", name);
         log.check(Objects.requireNonNull(options, "options").processing().filter());
         Objects.requireNonNull(action, "action");

@@ -113,7 +113,12 @@ final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker 
             events.threads().execute(() -> {
                 CompletableFuture<Void> delivered = new CompletableFuture<>();
                 delivery = delivered;
-                events.work().run(() -> guarded(this::deliver));
+                events.work().beginDelivery();
+                try {
+                    events.work().run(() -> guarded(this::deliver));
+                } finally {
+                    events.work().endDelivery();
+                }
                 delivered.complete(null);
                 endTurn(served);
             });

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,6 +28,11 @@ final class EventWork implements EventProcessing {
         CompletableFuture<Void> suspend();
 
         void resume();
+
+        /** Returns whether the work has an effect outside this process. */
+        default boolean isShared() {
+            return false;
+        }
     }
 
     private final Supplier<HandlerStart> now;
@@ -36,8 +43,10 @@ final class EventWork implements EventProcessing {
 
     private volatile @Nullable Function<DataSource, SqlReadModel.Transactions> transactions;
     private volatile @Nullable HandlerStart startup;
+    private volatile CompletableFuture<Void> readiness = CompletableFuture.completedFuture(null);
     private volatile boolean shuttingDown;
     private volatile boolean suspended;
+    private final AtomicInteger deliveries = new AtomicInteger();
 
     EventWork(Supplier<HandlerStart> now) {
         this.now = now;
@@ -46,6 +55,18 @@ final class EventWork implements EventProcessing {
     @Override
     public void beginStartup() {
         startup = now.get();
+    }
+
+    @Override
+    public void switchVersionsAfter(CompletionStage<?> ready) {
+        CompletableFuture<Void> succeeded = new CompletableFuture<>();
+        ready.thenRun(() -> succeeded.complete(null));
+        readiness = succeeded;
+    }
+
+    /** Returns a future that completes when the application is ready, and never fails. */
+    CompletableFuture<Void> readiness() {
+        return readiness;
     }
 
     /** Returns the start of a handler that is defined now. */
@@ -129,5 +150,24 @@ final class EventWork implements EventProcessing {
     /** Returns whether the current thread runs a handler, and therefore must not wait for the handlers. */
     synchronized boolean isHandlerThread() {
         return threads.containsKey(Thread.currentThread());
+    }
+
+    @Override
+    public boolean isBusy() {
+        return deliveries.get() > 0;
+    }
+
+    /** Counts as busy until {@link #endDelivery}. A projector that only polls the store is not busy. */
+    void beginDelivery() {
+        deliveries.incrementAndGet();
+    }
+
+    void endDelivery() {
+        deliveries.decrementAndGet();
+    }
+
+    @Override
+    public boolean hasSharedConsumers() {
+        return workers.stream().anyMatch(Worker::isShared);
     }
 }

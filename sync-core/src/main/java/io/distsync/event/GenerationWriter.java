@@ -9,6 +9,7 @@ import io.distsync.event.internal.read.Receipt;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -76,6 +77,10 @@ final class GenerationWriter<E> {
     /** Returns whether another version of the projection has started this generation. */
     private boolean isForeign() {
         return checkpoint.version() != definition.version();
+    }
+
+    boolean isOfHigherVersion() {
+        return checkpoint.version() > definition.version();
     }
 
     private StoreCursor cursorAtCheckpoint() {
@@ -188,6 +193,8 @@ final class GenerationWriter<E> {
             return;
         }
         StoredEvent last = batch.get(batch.size() - 1);
+        TimeSource time = definition.events().topic().time();
+        long startNanos = time.nanos();
         Throwable failure = tryApply(
                 batch.stream()
                         .filter(event -> !progress.omits(event.position()))
@@ -199,7 +206,7 @@ final class GenerationWriter<E> {
             batches.push(batch.subList(batch.size() / 2, batch.size()));
             batches.push(batch.subList(0, batch.size() / 2));
         } else {
-            onFailedAttempt(last, failure);
+            onFailedAttempt(last, failure, Duration.ofNanos(time.nanos() - startNanos));
         }
     }
 
@@ -208,7 +215,7 @@ final class GenerationWriter<E> {
         attempts = Attempts.NONE;
     }
 
-    private void onFailedAttempt(StoredEvent event, Throwable failure) throws SQLException {
+    private void onFailedAttempt(StoredEvent event, Throwable failure, Duration took) throws SQLException {
         FailedEvent failed = new FailedEvent(
                 event.stream(),
                 event.number(),
@@ -217,7 +224,7 @@ final class GenerationWriter<E> {
         Duration retryTime = definition.options().retryTime();
         attempts = definition.model().isOutage(failure)
                 ? attempts.afterTransientFailure()
-                : attempts.afterFailure(retryTime);
+                : attempts.afterFailure(took, retryTime);
         if (skips.contains(event.position()) || attempts.isExhausted(retryTime)) {
             clearSuspect();
             giveUp(event, failed, failure);
@@ -240,6 +247,7 @@ final class GenerationWriter<E> {
 
     /** Returns the failure that the events may have caused, or {@code null} if they were applied. */
     private @Nullable Throwable tryApply(List<StoredEvent> events, Checkpoint next) throws SQLException {
+        definition.events().work().beginDelivery();
         try {
             apply(events, next);
             return null;
@@ -256,6 +264,8 @@ final class GenerationWriter<E> {
             // If a write without events fails too, the read model is at fault, and no event may be skipped.
             apply(List.of(), stored);
             return failure;
+        } finally {
+            definition.events().work().endDelivery();
         }
     }
 

@@ -117,13 +117,11 @@ record Progress(
         return "event " + event.number() + " of stream '" + Text.quote(event.stream()) + "'";
     }
 
+    long lag(long lastRevision) {
+        return Math.max(0, lastRevision - position.revision() / Chunk.MAX_EVENTS);
+    }
+
     ProjectionStatus.Generation status(long lastRevision) {
-        return new ProjectionStatus.Generation(
-                generation,
-                position,
-                Math.max(0, lastRevision - position.revision() / Chunk.MAX_EVENTS),
-                failed,
-                parked,
-                skipped);
+        return new ProjectionStatus.Generation(generation, position, lag(lastRevision), failed, parked, skipped);
     }
 }

@@ -7,7 +7,10 @@ import io.distsync.election.SyncElections;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.event.internal.format.Keys;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -15,6 +18,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies all events of an event store to a {@link ReadModel}, in order and exactly once. Every node defines the same
@@ -28,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 public final class Projection implements EventConsumer {
 
     /* Threads. The monitor guards the resources and the run, and is not held while a handler is awaited. */
+
+    private static final Logger log = LoggerFactory.getLogger(Projection.class);
+    private static final Duration START_TIME = Duration.ofMinutes(2);
+    private static final String NOT_STARTED =
+            "this node has defined it but not started it; declare it as a bean, or call start or close";
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
@@ -50,9 +60,22 @@ public final class Projection implements EventConsumer {
         this.renames = renames;
         resources.push(registration);
         resources.push(renames);
+        resources.push(definition.events().topic().timer().schedule(this::warnUnlessStarted, START_TIME)::cancel);
         if (definition.model() instanceof MemoryReadModel<?, ?> memory) {
             memory.attach(control.firstReplay(), this::isReplaying);
         }
+    }
+
+    private void warnUnlessStarted() {
+        if (!started) {
+            LogEvent.PROJECTION_NOT_STARTED.on(log).log("Projection {} does not run: {}", definition, NOT_STARTED);
+        }
+    }
+
+    private boolean lacksOwner() {
+        return views.stream()
+                .limit(1)
+                .anyMatch(owners -> owners.isLoaded() && owners.leader().isEmpty());
     }
 
     private boolean isReplaying() {
@@ -82,8 +105,8 @@ public final class Projection implements EventConsumer {
             return this;
         }
         Runner runner = new Runner(definition.inContainer(), elections);
-        resources.push(control.follow(runner::onRoleChanged));
-        resources.push(definition.events().watch().open(null, control::wake));
+        resources.push(control.follow(runner::onRoleChanged, this::lacksOwner));
+        resources.push(definition.events().watch().open(null, control::onEvents));
         if (definition.model().isShared()) {
             views = (definition.version() == 1
                             ? Stream.of(definition.election())
@@ -114,14 +137,40 @@ public final class Projection implements EventConsumer {
         Progress rebuild = record.rebuild();
         String conflict = conflictWith(record, runs);
         ProjectionStatus.State state = runs ? record.state() : ProjectionStatus.State.WAITING;
+        String problem = record.problemFor(definition.version());
+        if (problem == null) {
+            problem = started || closed ? stallProblem() : NOT_STARTED;
+            if (problem != null && state == ProjectionStatus.State.RUNNING) {
+                state = ProjectionStatus.State.STALLED;
+            }
+        }
         return new ProjectionStatus(
                 definition.events().name(),
                 name(),
                 conflict == null ? state : ProjectionStatus.State.FAILED,
                 owner,
-                conflict == null ? record.problemFor(definition.version()) : conflict,
+                conflict == null ? problem : conflict,
                 record.report().active().status(lastRevision),
                 rebuild == null ? null : rebuild.status(lastRevision));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @since 0.3.0
+     */
+    @Override
+    public Duration timeWithoutProgress() {
+        return closed ? Duration.ZERO : control.measureStall();
+    }
+
+    @Nullable
+    String stallProblem() {
+        Duration limit = definition.options().stallTime();
+        return timeWithoutProgress().compareTo(limit) < 0
+                ? null
+                : "events have waited for more than " + Text.of(limit)
+                        + " without progress; check that it has an owner, and take a thread dump there";
     }
 
     /** Returns the reason why this node's read model receives no events, if the projection has built another. */
@@ -325,6 +374,11 @@ public final class Projection implements EventConsumer {
                 }
                 resume();
             }
+        }
+
+        @Override
+        public boolean isShared() {
+            return definition.model().isShared();
         }
 
         @Override

@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,11 +52,14 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<ProjectionRecord> created = new CompletableFuture<>();
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
+    private final StallClock activeClock = new StallClock();
+    private final StallClock rebuildClock = new StallClock();
     private volatile ProjectionRecord followed = ProjectionRecord.INITIAL;
     private volatile boolean following;
     private volatile @Nullable Report localReport;
     private volatile @Nullable Role role;
     private volatile Runnable onRoleChanged = () -> {};
+    private volatile BooleanSupplier ownerless = () -> false;
 
     private record Waiter(Version position, CompletableFuture<Void> future) {}
 
@@ -67,8 +71,14 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         this.role = definition.version() == 1 ? Role.OWNER : null;
     }
 
-    /** @param roleListener runs when the {@link #role} of this node has changed */
-    Subscription follow(Runnable roleListener) {
+    /**
+     * Follows the record.
+     *
+     * @param roleListener runs when the {@link #role} of this node has changed
+     * @param lacksOwner tells whether the owners' election is known to have no leader
+     */
+    Subscription follow(Runnable roleListener, BooleanSupplier lacksOwner) {
+        ownerless = lacksOwner;
         onRoleChanged = roleListener;
         return records.follow(Scope.keys(Set.of(definition.key())), Version.ABSENT, this);
     }
@@ -78,6 +88,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         commandsChanged.set(true);
         onRecord(entries.isEmpty() ? ProjectionRecord.INITIAL : entries.get(0).value());
         following = true;
+        measureStall();
     }
 
     @Override
@@ -93,6 +104,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         if (commandsChanged.get()) {
             wake();
         }
+        measureStall();
         completeWaiters();
         Role next = record.mayOwn(definition.version()) ? Role.OWNER : Role.UPGRADER;
         if (next != role) {
@@ -198,6 +210,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     /** Shows the report on this node only. {@code null} shows the stored report again. */
     void show(@Nullable Report report) {
         localReport = report;
+        measureStall();
         completeWaiters();
     }
 
@@ -220,6 +233,35 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
             }
             return change.apply(record);
         });
+    }
+
+    void onEvents() {
+        wake();
+        measureStall();
+    }
+
+    /** Returns the time without progress. An upgrade counts only on the nodes that need it, because it may be abandoned. */
+    Duration measureStall() {
+        if (!following || definition.events().isClosed()) {
+            return Duration.ZERO;
+        }
+        ProjectionRecord record = current();
+        long last = definition.events().watch().totals().lastRevision();
+        long now = definition.events().topic().time().nanos();
+        Progress active = record.report().active();
+        Progress rebuild = definition.version() > record.serving() ? record.rebuild() : record.requestedRebuild();
+        boolean runs = !record.commands().stopped();
+        boolean activeWaits = active.lag(last) > 0
+                || record.commands().parkedRetries() != record.report().parkedRetries();
+        boolean rebuildWaits = rebuild != null && rebuild.lag(last) > 0;
+        return Duration.ofNanos(Math.max(
+                activeClock.observe(runs && activeWaits ? active : null, now),
+                rebuildClock.observe(runs && rebuildWaits ? rebuild : null, now)));
+    }
+
+    /** Returns whether an upgrade may switch. A startup that waits for events which no other node applies would never end otherwise. */
+    boolean maySwitch() {
+        return definition.events().work().readiness().isDone() || (!waiters.isEmpty() && ownerless.getAsBoolean());
     }
 
     void wake() {
@@ -252,6 +294,9 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     CompletableFuture<Void> whenProcessed(Version position) {
         Waiter waiter = new Waiter(position, new CompletableFuture<>());
         waiters.add(waiter);
+        if (role == Role.UPGRADER) {
+            wake();
+        }
         var unused = waiter.future().whenComplete((result, failure) -> waiters.remove(waiter));
         completeIfProcessed(waiter);
         return waiter.future();

@@ -82,6 +82,11 @@ final class ProjectionInventory implements ResourceKind {
                     : stored.with(own.knownRecord().report());
         }
 
+        @Nullable
+        String stallProblem() {
+            return own == null ? null : own.stallProblem();
+        }
+
         int version(ProjectionRecord stored) {
             return own == null ? stored.serving() : own.definition().version();
         }
@@ -158,7 +163,7 @@ final class ProjectionInventory implements ResourceKind {
                         ProjectionDefinition.nameOf(subject.key()))
                 .detail("type", subject.isHandler() ? "handler" : "projection")
                 .detail("store", subject.storeName())
-                .detail("state", stateOf(record, abandoned, owner != null || subject.own() != null))
+                .detail("state", stateOf(subject, record, abandoned, owner != null || subject.own() != null))
                 .detail("owner", owner)
                 .detail("version", record.serving());
         if (!record.lacksCheckpoint()) {
@@ -167,6 +172,11 @@ final class ProjectionInventory implements ResourceKind {
                     .detail("parked", active.parked().size())
                     .detail("skipped", active.skipped());
             addLag(subject, active, resource::detail);
+        }
+        if (subject.own() != null) {
+            resource.detail(
+                    "secondsWithoutProgress",
+                    subject.own().timeWithoutProgress().toSeconds());
         }
         resource.detail("rebuild", record.rebuild() == null ? null : rebuild(subject, record.rebuild()));
         problems(subject, record, abandoned).forEach(resource::problem);
@@ -178,8 +188,11 @@ final class ProjectionInventory implements ResourceKind {
     }
 
     /** The state is unknown if the read model is in the memory of other nodes. */
-    private static String stateOf(ProjectionRecord record, boolean abandoned, boolean observable) {
+    private static String stateOf(Subject subject, ProjectionRecord record, boolean abandoned, boolean observable) {
         ProjectionStatus.State state = abandoned ? ProjectionStatus.State.WAITING : record.state();
+        if (state == ProjectionStatus.State.RUNNING && subject.stallProblem() != null) {
+            return ProjectionStatus.State.STALLED.name();
+        }
         return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable
                 ? "UNKNOWN"
                 : state.name();
@@ -192,6 +205,9 @@ final class ProjectionInventory implements ResourceKind {
                 && subject.own() != null
                 && record.excludes(subject.own().definition().model().identity())) {
             problem = subject.own().status().problem();
+        }
+        if (problem == null && !abandoned) {
+            problem = subject.stallProblem();
         }
         if (problem != null) {
             problems.add("It cannot continue: " + problem + ".");

@@ -10,19 +10,22 @@ public final class ProjectionOptions {
     static final int MAX_VERSION = 10_000;
     static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
 
-    private static final ProjectionOptions DEFAULTS =
-            new ProjectionOptions(1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all());
+    private static final ProjectionOptions DEFAULTS = new ProjectionOptions(
+            1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all(), Duration.ofSeconds(30));
 
     private final int version;
     private final FailurePolicy policy;
     private final Duration retryTime;
     private final EventFilter filter;
+    private final Duration stallTime;
 
-    private ProjectionOptions(int version, FailurePolicy policy, Duration retryTime, EventFilter filter) {
+    private ProjectionOptions(
+            int version, FailurePolicy policy, Duration retryTime, EventFilter filter, Duration stallTime) {
         this.version = version;
         this.policy = policy;
         this.retryTime = retryTime;
         this.filter = filter;
+        this.stallTime = stallTime;
     }
 
     /** Returns the options for version 1 and all event types. A failing event stops the projection after 30 seconds. */
@@ -39,17 +42,18 @@ public final class ProjectionOptions {
      * @param value from 1 to 10,000
      */
     public ProjectionOptions withVersion(int value) {
-        return new ProjectionOptions(ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter);
+        return new ProjectionOptions(
+                ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter, stallTime);
     }
 
     /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
     public ProjectionOptions withFailurePolicy(FailurePolicy value) {
-        return new ProjectionOptions(version, Objects.requireNonNull(value, "policy"), retryTime, filter);
+        return new ProjectionOptions(version, Objects.requireNonNull(value, "policy"), retryTime, filter, stallTime);
     }
 
     /**
-     * Returns a copy with the sum of the growing delays between the attempts at a failing event. Each event gets at least
-     * three attempts.
+     * Returns a copy with the time after which the failure policy applies to a failing event. It includes the attempts and
+     * the growing delays between them. Each event gets at least two attempts, and a time of 0 allows three without delay.
      *
      * @param value from 0 to 1 day
      */
@@ -57,12 +61,31 @@ public final class ProjectionOptions {
         if (Objects.requireNonNull(value, "retryTime").isNegative() || value.compareTo(MAX_RETRY_TIME) > 0) {
             throw new IllegalArgumentException("retryTime must be between 0 and 1 day, but is " + Text.of(value));
         }
-        return new ProjectionOptions(version, policy, value, filter);
+        return new ProjectionOptions(version, policy, value, filter, stallTime);
     }
 
     /** Returns a copy that applies only some event types. Raise the version when the filter admits further stored events. */
     public ProjectionOptions withFilter(EventFilter value) {
-        return new ProjectionOptions(version, policy, retryTime, Objects.requireNonNull(value, "filter"));
+        return new ProjectionOptions(version, policy, retryTime, Objects.requireNonNull(value, "filter"), stallTime);
+    }
+
+    /**
+     * Returns a copy with the {@linkplain EventConsumer#timeWithoutProgress() time without progress} after which the state
+     * is {@code STALLED}. After a rollback, the older version waits this long for a newer node before it rebuilds the read model.
+     *
+     * @param value from 1 ms to 1 day, and 30 seconds by default
+     * @since 0.3.0
+     */
+    public ProjectionOptions withStallTime(Duration value) {
+        if (Objects.requireNonNull(value, "stallTime").compareTo(Duration.ofMillis(1)) < 0
+                || value.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("stallTime must be between 1 ms and 1 day, but is " + Text.of(value));
+        }
+        return new ProjectionOptions(version, policy, retryTime, filter, value);
+    }
+
+    Duration stallTime() {
+        return stallTime;
     }
 
     int version() {

@@ -330,7 +330,8 @@ record ProjectionRecord(
         return pending == null ? requestedRebuild() : pending.report().active();
     }
 
-    private @Nullable Progress requestedRebuild() {
+    @Nullable
+    Progress requestedRebuild() {
         return commands.replaces(Math.max(1, report.active().generation())) ? report.of(commands.generation()) : null;
     }
 
@@ -390,8 +391,8 @@ record ProjectionRecord(
         return nodeVersion < serving() && report.active().gone()
                 ? "version " + serving()
                         + " has built the active generation, and the running version " + nodeVersion
-                        + " cannot continue it; start a node of version " + serving()
-                        + ", or rebuild the projection with the running code."
+                        + " cannot continue it. Unless a node of version " + serving()
+                        + " returns, the running code rebuilds the projection; after a trim, that needs rebuild-accepting-loss."
                         + " If this projection never had that version, another projection writes its read model"
                 : problem();
     }

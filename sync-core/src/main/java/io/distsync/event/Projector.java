@@ -33,6 +33,7 @@ final class Projector<E> implements Runnable {
     private final FencingToken token;
     private final Tenure<E> tenure;
     private final Cleanup cleanup;
+    private final Rollback rollback;
     private final TimeSource time;
     private Report report = ProjectionRecord.INITIAL.report();
     private @Nullable Report storedReport;
@@ -48,6 +49,7 @@ final class Projector<E> implements Runnable {
         this.token = tenure.token();
         this.tenure = tenure;
         this.cleanup = new Cleanup(tenure);
+        this.rollback = new Rollback(tenure);
         this.time = definition.events().topic().time();
     }
 
@@ -94,6 +96,9 @@ final class Projector<E> implements Runnable {
                 control.firstReplay().loaded();
             }
             publish(reportOf(active, rebuild));
+            if (rollback.requestIfDue(commands, active, rebuild)) {
+                return;
+            }
             if (!hasMore) {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
             }

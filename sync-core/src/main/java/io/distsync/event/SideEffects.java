@@ -37,7 +37,8 @@ final class SideEffects<E> extends ReadModel<E> {
     }
 
     String declaredIn() {
-        return action.getClass().getPackageName();
+        Object code = action instanceof AwaitedAction<E> awaited ? awaited.action() : action;
+        return code.getClass().getPackageName();
     }
 
     HandlerStart start() {

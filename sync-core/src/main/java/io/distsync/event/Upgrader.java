@@ -20,7 +20,7 @@ final class Upgrader<E> implements Runnable {
      * An upgrade has two phases; docs/adr/0044-handlers-and-projection-versions.md gives the reasons.
      *
      * 1. The leader of the upgrade election replays the events beside the owner, which still runs the old code. When it
-     *    has caught up, it marks the upgrade as ready.
+     *    has caught up and its application is ready, it marks the upgrade as ready.
      * 2. The nodes of the new version join the owners' election with a higher priority. The new owner fences the old
      *    one, applies the remaining events and activates the generation. Readers therefore never go back in time.
      *
@@ -51,6 +51,7 @@ final class Upgrader<E> implements Runnable {
     /** Runs the first phase. */
     @Override
     public void run() {
+        var unused = tenure.definition().events().work().readiness().thenRun(control::wake);
         while (tenure.isValid()) {
             try {
                 control.takeCommandsChanged();
@@ -160,7 +161,7 @@ final class Upgrader<E> implements Runnable {
             if (!hasMore || time.nanos() - storedAtNanos >= Projector.REPORT_INTERVAL.toNanos()) {
                 store(next);
             }
-            if (writer.hasReachedEnd()) {
+            if (writer.hasReachedEnd() && (upgrade.ready() || control.maySwitch())) {
                 return true;
             }
             if (!hasMore && upgrade.ready()) {

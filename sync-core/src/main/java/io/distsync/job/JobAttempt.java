@@ -22,6 +22,7 @@ import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,6 +43,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     private static final Logger log = LoggerFactory.getLogger(JobAttempt.class);
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final Duration TIME_TO_RETURN = Duration.ofSeconds(1);
     private static final ThreadLocal<JobAttempt> CURRENT = new ThreadLocal<>();
 
     private final Context context;
@@ -58,12 +60,14 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     private volatile Version token = Version.ABSENT;
     private Scheduler.Cancellable limitTimer = () -> {};
     private boolean recording;
+    private long startNanos;
 
     private volatile @Nullable Ending stop;
     private volatile boolean draining;
     private volatile boolean joined;
     private volatile @Nullable String skipReason;
     private volatile long deadlineNanos;
+    private volatile long stopNanos;
     private volatile boolean working;
     private @Nullable Thread thread;
 
@@ -94,6 +98,11 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
                         return CompletableFuture.completedFuture(null);
                     }
                     token = claimed.get();
+                    startNanos = context.runtime().time().nanos();
+                    long earliest = run.attempt() == 1
+                            ? run.due()
+                            : Objects.requireNonNull(before.state().run()).time();
+                    job.onStart(slot, due(), run.time() - earliest);
                     options().timeLimit().ifPresent(this::limitTime);
                     context.runtime().callbacks().execute(this::work);
                     return CompletableFuture.allOf(returned, recorded);
@@ -104,8 +113,43 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         deadlineNanos = context.runtime().time().nanos() + limit.toNanos();
         limitTimer = context.timers().schedule(limit, () -> {
             timeOut();
-            limitTimer = context.timers().schedule(options().lease(), () -> record(Objects.requireNonNull(stop)));
+            limitTimer = context.timers().schedule(options().lease(), this::abandon);
         });
+    }
+
+    private void abandon() {
+        Ending reason = Objects.requireNonNull(stop);
+        record(new Ending(
+                reason.outcome(),
+                reason.detail() + ", and the task has not returned",
+                reason.stamp(),
+                reason.skipReason()));
+    }
+
+    /** Returns whether the task has started and has not returned, even if its attempt has ended. */
+    boolean isWorking() {
+        return working;
+    }
+
+    /** Describes a task that hangs, or returns {@code null}. */
+    @Nullable
+    String problem() {
+        if (!working) {
+            return null;
+        }
+        Ending reason = stop;
+        Duration elapsed =
+                Duration.ofNanos(context.runtime().time().nanos() - (reason == null ? startNanos : stopNanos));
+        String time = Text.of(elapsed.truncatedTo(ChronoUnit.SECONDS));
+        if (reason != null) {
+            return elapsed.compareTo(TIME_TO_RETURN) < 0
+                    ? null
+                    : "its task for " + due() + " still runs " + time + " after " + reason.detail();
+        }
+        return elapsed.toMillis() < job.rule().stalledAfterMillis(claim.state())
+                ? null
+                : "its task for " + due() + " has been running for " + time
+                        + "; if that is normal, give the job a longer time limit";
     }
 
     /** The ending is decided while the shard is held, because a waiting hand-over invalidates the shard at once. */
@@ -209,6 +253,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     /** Ends the validity and interrupts the task. The first reason becomes the outcome. */
     synchronized void stop(JobOutcome outcome, String detail) {
         if (stop == null) {
+            stopNanos = context.runtime().time().nanos();
             stop = ending(outcome, detail);
             if (thread != null) {
                 thread.interrupt();

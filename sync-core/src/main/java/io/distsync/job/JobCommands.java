@@ -84,6 +84,7 @@ final class JobCommands {
 
     /** Requests a manual run, and returns its due time. */
     Instant trigger(String name, Consumer<Version> guard) {
+        context.mailbox().post(() -> driver.onTrigger(name));
         long now = storeTime();
         StoredJobEntry entry =
                 update(name, guard, stored -> stored.withRequest(now)).value();
@@ -211,8 +212,7 @@ final class JobCommands {
 
     List<JobStatus> status() {
         CompletableFuture<List<JobStatus>> status = new CompletableFuture<>();
-        Runnable report = () ->
-                status.completeAsync(() -> JobReport.of(driver.view(), driver.jobs(), context.clock()), Runnable::run);
+        Runnable report = () -> status.completeAsync(driver::status, Runnable::run);
         context.mailbox().post(report);
         return status.join();
     }

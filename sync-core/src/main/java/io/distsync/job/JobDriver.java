@@ -2,12 +2,15 @@ package io.distsync.job;
 
 import static io.distsync.job.JobSchedule.NEVER;
 
+import io.distsync.CommitOutcome;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.deployment.Disagreements;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
+import io.distsync.job.LocalJob.Admission;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.job.StoredJobEntry.Definition;
 import io.distsync.shard.Shard;
@@ -18,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,8 +33,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Waits with one timer for the next job that needs a commit, and starts one step for it. */
+/**
+ * Waits with one timer for the next job that needs a commit, and starts one step for it. The class is long because all events of
+ * the node, the view and the steps change the same agenda.
+ */
 final class JobDriver implements JobView.Observer {
 
     /*
@@ -52,6 +61,8 @@ final class JobDriver implements JobView.Observer {
     /** The limit for steps other than attempts. The commits of a node wait in one queue, where a thousand would time out. */
     private static final int MAX_SHORT_STEPS = 16;
 
+    private static final Logger log = LoggerFactory.getLogger(JobDriver.class);
+
     private final Context context;
     private final int concurrency;
     private final JobView view;
@@ -63,8 +74,11 @@ final class JobDriver implements JobView.Observer {
     private final Map<String, JobAttempt> attempts = new HashMap<>();
     private final Map<String, Integer> retries = new HashMap<>();
     private final List<Condition> conditions = new ArrayList<>();
+    private final LostPauses lostPauses = new LostPauses();
+    private final Set<String> triggeredHere = new HashSet<>();
     private Scheduler.Cancellable timer = () -> {};
     private boolean started;
+    private boolean ready;
     private boolean checkingShards;
     private long stepCount;
     private int stepsInProgress;
@@ -89,8 +103,8 @@ final class JobDriver implements JobView.Observer {
         return view;
     }
 
-    Map<String, LocalJob> jobs() {
-        return jobs;
+    List<JobStatus> status() {
+        return JobReport.of(view, jobs, attempts, context.clock());
     }
 
     /** Returns a number that grows with each step. */
@@ -113,9 +127,30 @@ final class JobDriver implements JobView.Observer {
         advance();
     }
 
+    /** Lets all runs start. */
     void start() {
+        ready = true;
+        triggeredHere.clear();
+        resume();
+    }
+
+    /** Lets only those runs start that this node requests. */
+    void startOnRequest() {
+        ready = false;
+        resume();
+    }
+
+    private void resume() {
         started = true;
+        jobs.values().forEach(this::plan);
         advance();
+    }
+
+    /** Notes that this node requests a run of the job. */
+    void onTrigger(String name) {
+        if (!ready) {
+            triggeredHere.add(name);
+        }
     }
 
     /** Starts no further step, and completes the future when the running attempts are recorded or abandoned. */
@@ -160,7 +195,15 @@ final class JobDriver implements JobView.Observer {
     /** Returns whether this node is about to store the definition of the job. */
     boolean willRegister(String name) {
         LocalJob job = jobs.get(name);
-        return started && job != null && !job.isRegistered() && context.clock().problem() == null;
+        return started
+                && job != null
+                && needsDefinition(name)
+                && context.clock().problem() == null;
+    }
+
+    private boolean needsDefinition(String name) {
+        LocalJob job = jobs.get(name);
+        return lostPauses.contains(name) || (job != null && !job.isRegistered());
     }
 
     private boolean hasWork() {
@@ -170,7 +213,14 @@ final class JobDriver implements JobView.Observer {
     }
 
     @Override
-    public void onSnapshot(Map<String, StoredJob> before) {
+    public void onSnapshot(Map<String, StoredJob> before, boolean continued) {
+        if (!continued) {
+            lostPauses.suspect(before.values());
+        }
+        for (String name : lostPauses.names()) {
+            lostPauses.compare(view.job(name));
+            updateAgenda(name);
+        }
         for (LocalJob job : jobs.values()) {
             StoredJob former = before.get(job.name());
             if (former != null
@@ -190,11 +240,16 @@ final class JobDriver implements JobView.Observer {
     @Override
     public void onChange(String name, @Nullable Slot slot) {
         LocalJob job = jobs.get(name);
+        StoredJob stored = view.job(name);
         noteChange(name);
+        if (slot == null && stored.definition() == null) {
+            lostPauses.forget(name);
+        }
+        lostPauses.compare(stored);
         if (job == null) {
+            updateAgenda(name);
             return;
         }
-        StoredJob stored = view.job(name);
         if (slot != null) {
             stored.repeatedLayout(slot).ifPresent(shards -> reportRepeat(stored, slot, shards));
             job.plan(slot, stored);
@@ -243,14 +298,15 @@ final class JobDriver implements JobView.Observer {
                 && definition.schedule().equals(job.rule().schedule().description())) {
             job.markRegistered();
         }
+        job.admit(ready ? Admission.ALL : triggeredHere.contains(job.name()) ? Admission.MANUAL : Admission.NONE);
         job.planAll(stored);
         updateAgenda(job.name());
     }
 
     private void updateAgenda(String name) {
         LocalJob job = steps.containsKey(name) ? null : jobs.get(name);
-        agenda.put(name, job != null && job.isRegistered() ? job.firstTime() : NEVER);
-        if (job != null && !job.isRegistered()) {
+        agenda.put(name, job != null && !needsDefinition(name) ? job.firstTime() : NEVER);
+        if (!steps.containsKey(name) && needsDefinition(name)) {
             unregistered.add(name);
         } else {
             unregistered.remove(name);
@@ -297,13 +353,12 @@ final class JobDriver implements JobView.Observer {
             return;
         }
         while (!unregistered.isEmpty() && hasRoom()) {
-            LocalJob job =
-                    Objects.requireNonNull(jobs.get(unregistered.iterator().next()));
-            step(job, () -> register(job, now));
+            String name = unregistered.iterator().next();
+            step(name, () -> lostPauses.contains(name) ? restorePause(name) : register(name, now));
         }
         while (agenda.firstTime() <= now && attempts.size() < concurrency && hasRoom()) {
             LocalJob job = Objects.requireNonNull(jobs.get(agenda.first()));
-            step(job, () -> act(job, now));
+            step(job.name(), () -> act(job, now));
         }
         long sleep =
                 agenda.firstTime() <= now ? MAX_SLEEP_MILLIS : Math.min(MAX_SLEEP_MILLIS, agenda.firstTime() - now);
@@ -314,11 +369,26 @@ final class JobDriver implements JobView.Observer {
         return stepsInProgress - attempts.size() < MAX_SHORT_STEPS;
     }
 
-    private CompletableFuture<?> register(LocalJob job, long now) {
-        StoredJob stored = view.job(job.name());
+    private CompletableFuture<?> register(String name, long now) {
+        LocalJob job = Objects.requireNonNull(jobs.get(name));
+        StoredJob stored = view.job(name);
         long since = context.clock().before(now, nanos() - job.knownSinceNanos());
-        Definition definition = stored.redefine(job.rule(), since);
-        String key = Slot.DEFINITION + job.name();
+        return define(stored, stored.redefine(job.rule(), since));
+    }
+
+    private CompletableFuture<?> restorePause(String name) {
+        StoredJob stored = view.job(name);
+        return define(stored, lostPauses.restored(stored)).thenAccept(outcome -> {
+            if (outcome.isCommitted()) {
+                LogEvent.JOBS_PAUSE_RESTORED
+                        .on(log)
+                        .log("Paused job '{}' again, because the store has lost its pause", Text.printable(name));
+            }
+        });
+    }
+
+    private CompletableFuture<CommitOutcome<StoredJobEntry>> define(StoredJob stored, Definition definition) {
+        String key = Slot.DEFINITION + stored.name();
         return context.map()
                 .commitAsync(commit ->
                         commit.expect(key, stored.definitionVersion()).put(key, StoredJobEntry.of(definition)));
@@ -327,7 +397,7 @@ final class JobDriver implements JobView.Observer {
     private CompletableFuture<?> act(LocalJob job, long now) {
         StoredJob stored = view.job(job.name());
         Slot slot = job.firstSlot();
-        Facts facts = stored.facts(slot);
+        Facts facts = job.facts(slot, stored);
         if (job.rule().actionTime(facts) > now) { // Slots of another number of shards have done the work meanwhile.
             job.planAll(stored);
             return CompletableFuture.completedFuture(null);
@@ -349,15 +419,15 @@ final class JobDriver implements JobView.Observer {
         return attempt.start(stored);
     }
 
-    private void step(LocalJob job, Supplier<CompletableFuture<?>> action) {
+    private void step(String name, Supplier<CompletableFuture<?>> action) {
         Step step = new Step();
         stepCount++;
         stepsInProgress++;
-        steps.put(job.name(), step);
-        updateAgenda(job.name());
+        steps.put(name, step);
+        updateAgenda(name);
         var unused = CompletableFuture.completedFuture(action)
                 .thenCompose(Supplier::get)
-                .whenComplete((result, failure) -> context.mailbox().post(() -> endStep(job.name(), step, failure)));
+                .whenComplete((result, failure) -> context.mailbox().post(() -> endStep(name, step, failure)));
     }
 
     private void endStep(String name, Step step, @Nullable Throwable failure) {

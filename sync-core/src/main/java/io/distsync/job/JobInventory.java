@@ -126,13 +126,12 @@ final class JobInventory implements ResourceKind {
         JobRecord last = status.last();
         boolean paused = status.state() == JobStatus.State.PAUSED;
         boolean orphaned = status.state() == JobStatus.State.ORPHANED && job.local() == null;
-        JobStatus.State state =
-                status.state() == JobStatus.State.ORPHANED && !orphaned ? JobStatus.State.WAITING : status.state();
+
         Resource.Builder resource = Resource.builder(
                         status.name() + "@" + job.topic().substring(prefix.length()), status.name())
                 .detail("namespace", TopicName.given(job.topic()).substring(prefix.length()))
                 .detail("schedule", status.schedule())
-                .detail("state", state.name())
+                .detail("state", stateOf(job).name())
                 .detail("paused", paused)
                 .detail("local", job.local() != null)
                 .detail("shards", status.shards())
@@ -157,6 +156,18 @@ final class JobInventory implements ResourceKind {
         }
         offers(job, paused).forEach(resource::offer);
         return resource;
+    }
+
+    /** Only this node knows that it has the job, or that a task hangs after the end of its attempt. */
+    private static JobStatus.State stateOf(Found job) {
+        JobStatus.State stored = job.status().state();
+        JobStatus local = job.local();
+        if (local == null || stored == JobStatus.State.PAUSED || stored == JobStatus.State.RUNNING) {
+            return stored;
+        }
+        return local.state() == JobStatus.State.RUNNING && local.running().isEmpty()
+                ? JobStatus.State.RUNNING
+                : JobStatus.State.WAITING;
     }
 
     private static String overdue(JobStatus status) {

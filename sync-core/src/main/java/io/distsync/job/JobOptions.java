@@ -12,9 +12,11 @@ public final class JobOptions {
 
     private static final int MAX_CATCH_UP = 1_000;
     private static final int MAX_ATTEMPTS = 1_000_000;
-    private static final JobOptions DEFAULTS = new JobOptions(1, 0, 10_000, 3, 0, Duration.ofSeconds(30));
+    private static final JobOptions DEFAULTS =
+            new JobOptions(1, JobSchedule.NEVER, 0, 10_000, 3, 0, Duration.ofSeconds(30));
 
     private final int catchUp;
+    private final long maxCatchUpAgeMillis;
     private final int retries;
     private final long retryDelayMillis;
     private final int repeats;
@@ -22,8 +24,15 @@ public final class JobOptions {
     private final Duration lease;
 
     private JobOptions(
-            int catchUp, int retries, long retryDelayMillis, int repeats, long timeLimitMillis, Duration lease) {
+            int catchUp,
+            long maxCatchUpAgeMillis,
+            int retries,
+            long retryDelayMillis,
+            int repeats,
+            long timeLimitMillis,
+            Duration lease) {
         this.catchUp = catchUp;
+        this.maxCatchUpAgeMillis = maxCatchUpAgeMillis;
         this.retries = retries;
         this.retryDelayMillis = retryDelayMillis;
         this.repeats = repeats;
@@ -47,7 +56,19 @@ public final class JobOptions {
             throw new IllegalArgumentException(
                     "catch-up must be from 0 to " + MAX_CATCH_UP + " runs, or ALL, but is " + runs);
         }
-        return new JobOptions(runs, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+        return new JobOptions(runs, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+    }
+
+    /**
+     * Returns a copy with the age beyond which a due time is recorded as missed, whatever {@link #withCatchUp} allows. The default
+     * is no limit. The age applies neither to a fixed delay, nor to the further attempts of a run that has started.
+     *
+     * @throws IllegalArgumentException if the age is shorter than a second or longer than 100 years
+     * @since 0.3.0
+     */
+    public JobOptions withMaxCatchUpAge(Duration value) {
+        long millis = JobSchedule.millis("maximum catch-up age", value, Duration.ofSeconds(1));
+        return new JobOptions(catchUp, millis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
     }
 
     /**
@@ -57,7 +78,14 @@ public final class JobOptions {
      * @throws IllegalArgumentException if the number is not from 0 to 1,000,000
      */
     public JobOptions withRetries(int value) {
-        return new JobOptions(catchUp, count("retries", value), retryDelayMillis, repeats, timeLimitMillis, lease);
+        return new JobOptions(
+                catchUp,
+                maxCatchUpAgeMillis,
+                count("retries", value),
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease);
     }
 
     /**
@@ -68,7 +96,7 @@ public final class JobOptions {
      */
     public JobOptions withRetryDelay(Duration value) {
         long millis = JobSchedule.millis("retry delay", value, Duration.ZERO);
-        return new JobOptions(catchUp, retries, millis, repeats, timeLimitMillis, lease);
+        return new JobOptions(catchUp, maxCatchUpAgeMillis, retries, millis, repeats, timeLimitMillis, lease);
     }
 
     /**
@@ -78,18 +106,28 @@ public final class JobOptions {
      * @throws IllegalArgumentException if the number is not from 0 to 1,000,000
      */
     public JobOptions withRepeats(int value) {
-        return new JobOptions(catchUp, retries, retryDelayMillis, count("repeats", value), timeLimitMillis, lease);
+        return new JobOptions(
+                catchUp,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                count("repeats", value),
+                timeLimitMillis,
+                lease);
     }
 
     /**
      * Returns a copy with a time limit for each attempt. The default is no limit. At the limit, the attempt becomes invalid and is
      * interrupted. If the task does not return within one more lease, other nodes continue without it.
      *
+     * <p>Without a limit, the {@linkplain JobStatus#problem status} reports an attempt that outlasts the interval of its schedule
+     * by five minutes, or that runs for an hour.
+     *
      * @throws IllegalArgumentException if the limit is shorter than 1 ms or longer than 100 years
      */
     public JobOptions withTimeLimit(Duration value) {
         long millis = JobSchedule.millis("time limit", value, Duration.ofMillis(1));
-        return new JobOptions(catchUp, retries, retryDelayMillis, repeats, millis, lease);
+        return new JobOptions(catchUp, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, millis, lease);
     }
 
     /**
@@ -100,7 +138,8 @@ public final class JobOptions {
      */
     public JobOptions withLease(Duration value) {
         Duration checked = LeaseKeeper.checkLease("lease", value);
-        return new JobOptions(catchUp, retries, retryDelayMillis, repeats, timeLimitMillis, checked);
+        return new JobOptions(
+                catchUp, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, checked);
     }
 
     private static int count(String setting, int value) {
@@ -112,6 +151,10 @@ public final class JobOptions {
 
     int catchUp() {
         return catchUp;
+    }
+
+    long maxCatchUpAgeMillis() {
+        return maxCatchUpAgeMillis;
     }
 
     int retries() {

@@ -26,7 +26,7 @@ public enum JobOutcome {
      */
     INTERRUPTED,
 
-    /** One or more due times did not run, because they exceed {@link JobOptions#withCatchUp}. */
+    /** One or more due times did not run, because they exceed {@link JobOptions#withCatchUp} or its maximum age. */
     MISSED;
 
     /** Returns whether the outcome always counts towards {@link JobStatus#failures()}. */

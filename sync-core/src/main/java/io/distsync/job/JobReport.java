@@ -23,6 +23,7 @@ final class JobReport {
 
     private final StoredJob stored;
     private final @Nullable LocalJob local;
+    private final @Nullable JobAttempt attempt;
     private final JobClock clock;
     private final List<JobStatus.Running> running = new ArrayList<>();
     private long nextDue = NEVER;
@@ -30,26 +31,28 @@ final class JobReport {
     private int failures;
     private int shards;
 
-    private JobReport(StoredJob stored, @Nullable LocalJob local, JobClock clock) {
+    private JobReport(StoredJob stored, @Nullable LocalJob local, @Nullable JobAttempt attempt, JobClock clock) {
         this.stored = stored;
         this.local = local;
+        this.attempt = attempt;
         this.clock = clock;
     }
 
     /** Returns the status of every job that is stored or scheduled on this node, sorted by name. */
-    static List<JobStatus> of(JobView view, Map<String, LocalJob> local, JobClock clock) {
+    static List<JobStatus> of(
+            JobView view, Map<String, LocalJob> local, Map<String, JobAttempt> attempts, JobClock clock) {
         Set<String> names = new TreeSet<>(local.keySet());
         view.names().stream()
                 .filter(name -> view.job(name).definition() != null)
                 .forEach(names::add);
         return names.stream()
-                .map(name -> new JobReport(view.job(name), local.get(name), clock).status())
+                .map(name -> new JobReport(view.job(name), local.get(name), attempts.get(name), clock).status())
                 .toList();
     }
 
     /** Returns the status that the stored entries show to a node without the job. The job must have a definition. */
     static JobStatus of(StoredJob stored, JobClock clock) {
-        return new JobReport(stored, null, clock).status();
+        return new JobReport(stored, null, null, clock).status();
     }
 
     private JobStatus status() {
@@ -113,7 +116,7 @@ final class JobReport {
         if (paused) {
             return JobStatus.State.PAUSED;
         }
-        if (!running.isEmpty()) {
+        if (!running.isEmpty() || (attempt != null && attempt.isWorking())) {
             return JobStatus.State.RUNNING;
         }
         JobRecord last = stored.last();
@@ -124,8 +127,9 @@ final class JobReport {
     }
 
     private @Nullable String problem() {
-        if (local == null) {
-            return null;
+        String hanging = attempt == null ? null : attempt.problem();
+        if (hanging != null || local == null) {
+            return hanging;
         }
         if (clock.problem() != null || local.problem() != null) {
             return clock.problem() != null ? clock.problem() : local.problem();

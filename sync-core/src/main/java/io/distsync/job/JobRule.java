@@ -18,6 +18,8 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     static final long ON_TIME_MILLIS = 60_000;
 
     private static final long LONGEST_BACKOFF_MILLIS = 3_600_000;
+    private static final long MAX_OVERRUN_MILLIS = 300_000;
+    private static final long LONGEST_RUN_MILLIS = 3_600_000;
     private static final int MAX_DETAIL_LENGTH = 200;
 
     /**
@@ -131,9 +133,8 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     /** Returns the last due time that does not run, or a time before the first one. Bisects, because a year can have millions. */
     private long lastMissed(long first, long now) {
         long low = first - 1;
-        if (schedule.kind() == JobSchedule.Kind.DELAY
-                || options.catchUp() == JobOptions.ALL
-                || allRun(low, first, now)) {
+        if (schedule.kind() == JobSchedule.Kind.DELAY || allRun(low, first, now)) {
+
             return low;
         }
         long high = now;
@@ -151,13 +152,32 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     /** Returns whether the options allow all due times between a time and now to run. */
     private boolean allRun(long after, long anchor, long now) {
         long due = schedule.after(after, anchor);
-        if (options.catchUp() == 0 && due < now - ON_TIME_MILLIS) {
+        if (now - due > options.maxCatchUpAgeMillis() || (options.catchUp() == 0 && due < now - ON_TIME_MILLIS)) {
             return false;
+        }
+        if (options.catchUp() == JobOptions.ALL) {
+            return true;
         }
         for (int left = Math.max(1, options.catchUp()); left > 0 && due <= now; left--) {
             due = schedule.after(due, anchor);
         }
         return due > now;
+    }
+
+    /**
+     * Returns the time after which the attempt of a claimed slot counts as stalled: five minutes more than the interval to the next
+     * due time, and at most an hour. A time limit replaces this estimate.
+     */
+    long stalledAfterMillis(State claimed) {
+        if (options.timeLimit().isPresent()) {
+            return NEVER;
+        }
+        long interval = schedule.kind() == JobSchedule.Kind.CALENDAR
+                ? Math.max(
+                        0,
+                        claimed.next() - Objects.requireNonNull(claimed.run()).due())
+                : schedule.periodMillis();
+        return Math.min(interval, LONGEST_RUN_MILLIS - MAX_OVERRUN_MILLIS) + MAX_OVERRUN_MILLIS;
     }
 
     /** Ends the attempt of a claimed slot. */

@@ -80,6 +80,15 @@ public final class JobSchedule {
         return periodic(Kind.DELAY, "fixed delay", delay);
     }
 
+    /**
+     * Returns a schedule without due times, for a job that runs only after {@link SyncJobs#trigger}.
+     *
+     * @since 0.3.0
+     */
+    public static JobSchedule manual() {
+        return of("manual", time -> null);
+    }
+
     private static JobSchedule periodic(Kind kind, String name, Duration period) {
         long millis = millis(name, period, Duration.ofMillis(1));
         return new JobSchedule(kind, name + " " + Text.of(Duration.ofMillis(millis)), time -> null, millis, 0);

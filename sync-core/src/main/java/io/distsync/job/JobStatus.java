@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param overdue the time since {@code nextDue}, or zero if that is in the future or the job is paused
  * @param failures the number of consecutive attempts that have {@linkplain JobOutcome#isFailure failed}, on the worst shard
  * @param last the latest item of the history
- * @param problem the reason why this node cannot run the job, such as a wrong clock, or {@code null}
+ * @param problem the reason why this node cannot run the job, such as a wrong clock or a task that hangs, or {@code null}
  */
 public record JobStatus(
         String name,
@@ -38,6 +38,7 @@ public record JobStatus(
     /** The summary of a job's state. */
     public enum State {
         WAITING,
+        /** An attempt holds its lease, or the task of an ended attempt has not returned on this node. */
         RUNNING,
 
         /** No scheduled run starts. An attempt that started before the pause, or a manual one, can be running. */

@@ -1,6 +1,11 @@
 package io.distsync.job;
 
-/** The work of a job. */
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+/** The work of a job. Work that returns a future needs {@link #async}, because a lambda of this type discards its result. */
 @FunctionalInterface
 public interface JobTask {
 
@@ -11,4 +16,41 @@ public interface JobTask {
      * @throws Exception to fail the attempt
      */
     void run(JobRun run) throws Exception;
+
+    /**
+     * Returns a task that waits for the stage of an action. A failed stage fails the attempt, and an interrupt cancels the stage.
+     *
+     * @since 0.3.0
+     */
+    static JobTask async(AsyncAction action) {
+        Objects.requireNonNull(action, "action");
+        return run -> {
+            CompletableFuture<?> work = Objects.requireNonNull(action.start(run), "the stage of the action")
+                    .toCompletableFuture();
+            try {
+                work.get();
+            } catch (InterruptedException e) {
+                work.cancel(true);
+                throw e;
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof Exception cause ? cause : e;
+            }
+        };
+    }
+
+    /**
+     * Work that continues after its method has returned.
+     *
+     * @since 0.3.0
+     */
+    @FunctionalInterface
+    interface AsyncAction {
+
+        /**
+         * Starts the work for one due time, and returns its end. For a {@code Mono}, return {@code toFuture()}.
+         *
+         * @throws Exception to fail the attempt
+         */
+        CompletionStage<?> start(JobRun run) throws Exception;
+    }
 }

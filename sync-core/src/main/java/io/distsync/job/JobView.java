@@ -25,8 +25,12 @@ final class JobView {
     /** Receives the changes after the view has applied them. */
     interface Observer {
 
-        /** Reports that a snapshot has replaced the given jobs. */
-        void onSnapshot(Map<String, StoredJob> before);
+        /**
+         * Reports that a snapshot has replaced the given jobs.
+         *
+         * @param continued whether the snapshot is a later state of the same epoch, so that the store has lost nothing
+         */
+        void onSnapshot(Map<String, StoredJob> before, boolean continued);
 
         /** Reports a change of the slot, or of the definition if the slot is {@code null}. */
         void onChange(String job, @Nullable Slot slot);
@@ -94,8 +98,9 @@ final class JobView {
         Map<String, StoredJob> before = jobs;
         jobs = new HashMap<>();
         entries.forEach(entry -> apply(entry.key(), entry.versioned(), (job, slot) -> {}));
+        boolean continued = head != null && head.epoch() == at.epoch() && !head.isNewerThan(at);
         head = at;
-        observer.onSnapshot(before);
+        observer.onSnapshot(before, continued);
         applied();
     }
 

@@ -4,8 +4,11 @@ import static io.distsync.job.JobSchedule.NEVER;
 
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
+import io.distsync.job.JobRule.Facts;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,15 @@ final class LocalJob {
     private long knownSinceNanos;
 
     private boolean registered;
+    private Admission admission = Admission.NONE;
+    private long lateStarts;
+
+    /** The runs that this node may start. */
+    enum Admission {
+        NONE,
+        MANUAL,
+        ALL
+    }
 
     LocalJob(String name, JobRule rule, JobTask task, @Nullable ShardGroup group, long nowNanos) {
         this.name = name;
@@ -111,6 +123,33 @@ final class LocalJob {
                 .forEach(slot -> plan(slot, stored));
     }
 
+    /** Takes effect when the slots are planned again. */
+    void admit(Admission value) {
+        admission = value;
+    }
+
+    /** Returns the facts on which this node acts. To a node that starts only manual runs, the job looks paused. */
+    Facts facts(Slot slot, StoredJob stored) {
+        Facts facts = stored.facts(slot);
+        return admission == Admission.ALL
+                ? facts
+                : new Facts(facts.definition().withPaused(true), facts.state(), facts.progress(), facts.leased());
+    }
+
+    /** Logs some of the consecutive attempts that start more than a minute after they could have started. */
+    void onStart(Slot slot, Instant due, long lateMillis) {
+        lateStarts = lateMillis > JobRule.ON_TIME_MILLIS ? lateStarts + 1 : 0;
+        if (LogEvent.shouldLogOccurrence(lateStarts)) {
+            LogEvent.JOBS_LATE
+                    .on(log)
+                    .log(
+                            "The run of {} for {} starts {} late",
+                            slot,
+                            due,
+                            Text.of(Duration.ofMinutes(lateMillis / 60_000)));
+        }
+    }
+
     void planAll(StoredJob stored) {
         problem = null;
         slots.keySet().forEach(slot -> plan(slot, stored));
@@ -120,7 +159,8 @@ final class LocalJob {
         agenda.put(slot, NEVER);
         if (slots.containsKey(slot) && stored.definition() != null) {
             try {
-                agenda.put(slot, rule.actionTime(stored.facts(slot)));
+                long time = rule.actionTime(facts(slot, stored));
+                agenda.put(slot, admission == Admission.NONE ? NEVER : time);
             } catch (RuntimeException e) {
                 onScheduleFailed(e);
             }

@@ -166,7 +166,7 @@ final class StoredJob {
         State state = facts.state();
         Definition definition = facts.definition();
         return state.schedule().equals(definition.schedule())
-                ? state.next()
+                ? Math.max(state.next(), definition.firstDue()) // The job may have had another schedule meanwhile.
                 : Math.max(state.progress().due() < definition.firstDue() ? 0 : state.next(), definition.firstDue());
     }
 

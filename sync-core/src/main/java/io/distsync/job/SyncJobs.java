@@ -149,7 +149,8 @@ public final class SyncJobs implements AutoCloseable {
     }
 
     /**
-     * Prevents scheduled runs and their retries on all nodes, also across restarts. A running attempt continues.
+     * Prevents scheduled runs and their retries on all nodes, also across restarts. A running attempt continues. If the store
+     * loses the pause, a running node that has seen it stores it again.
      *
      * @throws UnknownJobException if no node has stored the job
      */
@@ -223,12 +224,26 @@ public final class SyncJobs implements AutoCloseable {
         return commands.whenIdle();
     }
 
-    /** Lets runs start, after {@link #stop} or {@link Builder#stopped}. */
+    /** Lets all runs start, after {@link #stop}, {@link #startOnRequest} or {@link Builder#stopped}. */
     public void start() {
+        start(driver::start);
+    }
+
+    /**
+     * Stores the jobs, but until {@link #start} starts only the manual runs of jobs that this instance {@linkplain #trigger
+     * triggers}. An application can thus run a job while it prepares what its other jobs need. Other nodes are not affected.
+     *
+     * @since 0.3.0
+     */
+    public void startOnRequest() {
+        start(driver::startOnRequest);
+    }
+
+    private void start(Runnable action) {
         requireOpen();
         context.mailbox().post(() -> {
             if (!closed) {
-                driver.start();
+                action.run();
             }
         });
     }

@@ -9,6 +9,7 @@ import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.LeaseQueues;
 import io.distsync.internal.queue.LockRequest;
+import io.distsync.internal.recipe.CallResults;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
@@ -118,7 +119,7 @@ public final class SyncLocks implements AutoCloseable {
      * Acquires the lock, runs the action and releases the lock. Use {@link #callWithLock} for an action that throws a
      * checked exception, and {@link #runWithLock} for an action without a result.
      *
-     * @return the result of the action
+     * @return the result of the action. If it is a {@code CompletionStage}, the release follows its completion
      * @throws LockNotAcquiredException if the lock stayed busy for the whole wait. The action did not run
      * @throws io.distsync.error.SyncException if {@link #tryLock(String, Duration)} fails. The action did not run
      */
@@ -142,8 +143,12 @@ public final class SyncLocks implements AutoCloseable {
     public <R, E extends Exception> R callWithLock(
             String name, Duration wait, LockOptions options, HeldCall<? super LockGrant, ? extends R, E> call)
             throws E {
-        try (LockGrant grant = tryLock(name, wait, options).orElseThrow(() -> busy(name, wait))) {
-            return call.call(grant);
+        LockGrant grant = tryLock(name, wait, options).orElseThrow(() -> busy(name, wait));
+        try {
+            return CallResults.releasingAfter(call.call(grant), "withLock", grant::close, grant::releaseAsync);
+        } catch (Throwable e) {
+            grant.close();
+            throw e;
         }
     }
 

@@ -16,6 +16,7 @@ import io.distsync.internal.queue.HoldOptions;
 import io.distsync.internal.queue.LeaseQueues;
 import io.distsync.internal.queue.LockRequest;
 import io.distsync.internal.queue.QueueEntry;
+import io.distsync.internal.recipe.CallResults;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
 import io.distsync.version.Limits;
@@ -130,7 +131,7 @@ public final class SyncSemaphore {
      * Acquires a permit, runs the action and releases the permit. Use {@link #callWithPermit} for an action that throws
      * a checked exception, and {@link #runWithPermit} for an action without a result.
      *
-     * @return the result of the action
+     * @return the result of the action. If it is a {@code CompletionStage}, the release follows its completion
      * @throws NoPermitException if no permit became available within the wait. The action did not run
      * @throws io.distsync.error.SyncException if {@link #tryAcquire(int, Duration)} fails. The action did not run
      */
@@ -141,8 +142,12 @@ public final class SyncSemaphore {
     /** Variant of {@link #withPermit} that propagates a checked exception unchanged. */
     public <R, E extends Exception> R callWithPermit(Duration wait, HeldCall<? super Permit, ? extends R, E> call)
             throws E {
-        try (Permit permit = tryAcquire(wait).orElseThrow(() -> busy(wait))) {
-            return call.call(permit);
+        Permit permit = tryAcquire(wait).orElseThrow(() -> busy(wait));
+        try {
+            return CallResults.releasingAfter(call.call(permit), "withPermit", permit::close, permit::releaseAsync);
+        } catch (Throwable e) {
+            permit.close();
+            throw e;
         }
     }
 

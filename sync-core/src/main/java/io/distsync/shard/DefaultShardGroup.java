@@ -136,7 +136,10 @@ final class DefaultShardGroup implements ShardGroup {
         leave();
         if (!LocalShard.isInShardWork()
                 && !closeTimedOut
-                && !CloseAwaiter.await(closed, settings.options().stopTimeout().plus(CloseAwaiter.STORE_TIMEOUT))) {
+                && !CloseAwaiter.awaitHandOver(
+                        closed,
+                        settings.options().stopTimeout().plus(CloseAwaiter.STORE_TIMEOUT),
+                        () -> !driver.shards().isEmpty())) {
             closeTimedOut = true;
             if (driver.shards().isEmpty()) {
                 abandon();

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.election.SyncElections;
@@ -90,7 +92,7 @@ class EventHandlerTest {
     }
 
     private EventHandler define(EventHandlerOptions options, Consumer<RecordedEvent<Event>> during) {
-        return store.handler("mail", options, (event, token) -> {
+        return store.blockingHandler("mail", options, (event, token) -> {
             during.accept(event);
             handled.add(event.data().amount());
         });
@@ -111,6 +113,76 @@ class EventHandlerTest {
 
         assertThat(handler.start(elections).whenProcessed(end)).succeedsWithin(BOUND);
         assertThat(handled).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void retryTimeIncludesTheAttempts() {
+        Duration limit = Duration.ofSeconds(3);
+        AtomicLong attempts = new AtomicLong();
+        EventHandler handler =
+                define(fromBeginning().withRetryTime(limit).withFailurePolicy(FailurePolicy.PARK), event -> {
+                    if (event.number() == 2) {
+                        attempts.incrementAndGet();
+                        jumpedMillis.addAndGet(2_000);
+                        throw new IllegalStateException("timed out");
+                    }
+                });
+        assertThat(handler.start(elections).whenProcessed(book(1, 2))).succeedsWithin(BOUND);
+
+        // The first message of the feed of commands can restart the attempts.
+        assertThat(attempts).hasValueBetween(2, 4);
+    }
+
+    @Test
+    void interruptCancelsTheFutureAndKeepsItsEvent() {
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        CompletableFuture<Void> effect = new CompletableFuture<>();
+        book(1);
+        store.asyncHandler("mail", fromBeginning(), (event, token) -> {
+                    called.complete(null);
+                    return effect;
+                })
+                .start(elections);
+        assertThat(called).succeedsWithin(BOUND);
+
+        CompletableFuture<Void> stopped = store.processing().suspend();
+        store.processing().interrupt();
+
+        assertThat(stopped).succeedsWithin(BOUND);
+        assertThat(effect).isCancelled();
+        assertThat(HandlerCheckpoints.stored(service, "accounts", "mail")).isEqualTo(Version.ABSENT);
+    }
+
+    @Test
+    void hungHandlerIsStalledUntilItMovesAndIdleTimeDoesNotCount() {
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        CompletableFuture<Void> effect = new CompletableFuture<>();
+        EventHandler handler = store.asyncHandler("mail", fromBeginning(), (event, token) -> {
+            called.complete(null);
+            return effect;
+        });
+        assertThat(handler.status().problem()).contains("not started");
+        handler.start(elections);
+        await().atMost(BOUND).until(() -> handler.status().state() == ProjectionStatus.State.RUNNING);
+        jumpedMillis.addAndGet(3_600_000);
+        Version end = book(1);
+        assertThat(called).succeedsWithin(BOUND);
+        await().atMost(BOUND).until(() -> !handler.timeWithoutProgress().isZero());
+
+        jumpedMillis.addAndGet(30_000);
+
+        assertThat(handler.timeWithoutProgress()).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
+        assertThat(handler.status().state()).isEqualTo(ProjectionStatus.State.STALLED);
+        Resource shown = EventStore.inventory(service, elections, List.of(store))
+                .find("mail (event handler)@accounts", ResourceQuery.defaults())
+                .orElseThrow();
+        assertThat(shown.details()).containsEntry("state", "STALLED").containsKey("secondsWithoutProgress");
+        assertThat(shown.problems()).singleElement().asString().contains("without progress");
+
+        effect.complete(null);
+        assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(handler.timeWithoutProgress()).isZero();
+        assertThat(handler.status().problem()).isNull();
     }
 
     @Test
@@ -242,7 +314,7 @@ class EventHandlerTest {
                 .withMessageContaining("between 0 and 1 day");
         assertThatIllegalArgumentException().isThrownBy(EventFilter::only).withMessageContaining("at least 1");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> store.handler("", fromNow(), (event, token) -> {}))
+                .isThrownBy(() -> store.blockingHandler("", fromNow(), (event, token) -> {}))
                 .withMessageContaining("handler name");
     }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProjectionRetryTest extends ProjectionTestBase {
 
     private final VirtualTime time = new VirtualTime();
+    private final long startNanos = System.nanoTime();
     private final AtomicInteger failures = new AtomicInteger();
     private volatile RuntimeException failure = new ArithmeticException("poison");
 
@@ -61,8 +62,8 @@ class ProjectionRetryTest extends ProjectionTestBase {
                 status -> status.state() == State.FAILED
                         || status.active().checkpoint().equals(end));
 
-        assertThat(Duration.ofNanos(time.nanos())).hasSeconds(30);
-        assertThat(failures.get()).isBetween(10, 20);
+        assertRetriedFor(Duration.ofSeconds(30));
+        assertThat(failures.get()).isBetween(4, 20);
     }
 
     @Test
@@ -79,7 +80,7 @@ class ProjectionRetryTest extends ProjectionTestBase {
 
         advanceUntil(running, status -> status.state() == State.FAILED);
 
-        assertThat(Duration.ofNanos(time.nanos())).hasSeconds(2);
+        assertRetriedFor(Duration.ofSeconds(2));
     }
 
     @Test
@@ -96,12 +97,15 @@ class ProjectionRetryTest extends ProjectionTestBase {
     @Test
     void transientFailureRestartsTheRetryTime() {
         Attempts exhausted = Attempts.NONE
-                .afterFailure(Duration.ZERO)
-                .afterFailure(Duration.ZERO)
-                .afterFailure(Duration.ZERO);
+                .afterFailure(Duration.ZERO, Duration.ZERO)
+                .afterFailure(Duration.ZERO, Duration.ZERO)
+                .afterFailure(Duration.ZERO, Duration.ZERO);
 
         assertThat(exhausted.isExhausted(Duration.ZERO)).isTrue();
-        assertThat(exhausted.afterTransientFailure().afterFailure(Duration.ZERO).isExhausted(Duration.ZERO))
+        assertThat(exhausted
+                        .afterTransientFailure()
+                        .afterFailure(Duration.ZERO, Duration.ZERO)
+                        .isExhausted(Duration.ZERO))
                 .isFalse();
     }
 
@@ -263,6 +267,12 @@ class ProjectionRetryTest extends ProjectionTestBase {
                 .thenApply(stopped -> database.execute("SELECT COUNT(*) FROM booking WHERE generation = 1") == 0);
         deleting.release();
         assertThat(deletedAtStop).succeedsWithin(BOUND).isEqualTo(true);
+    }
+
+    /** The delays pass in virtual time, and the attempts in real time. */
+    private void assertRetriedFor(Duration retryTime) {
+        assertThat(Duration.ofNanos(time.nanos()))
+                .isBetween(retryTime.minusNanos(System.nanoTime() - startNanos), retryTime);
     }
 
     private long amount(Event event) {

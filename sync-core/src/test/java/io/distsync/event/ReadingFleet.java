@@ -58,9 +58,9 @@ public final class ReadingFleet implements AutoCloseable {
                     }))
                     .start(elections);
             String name = "handler" + node;
-            handlers.add(
-                    () -> store.handler(name, EventHandlerOptions.fromBeginning(), (event, token) -> receive(event))
-                            .start(elections));
+            handlers.add(() -> store.blockingHandler(
+                            name, EventHandlerOptions.fromBeginning(), (event, token) -> receive(event))
+                    .start(elections));
             nodes.add(store);
         }
     }

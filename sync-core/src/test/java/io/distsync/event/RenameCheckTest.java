@@ -26,7 +26,8 @@ class RenameCheckTest {
     private final EventStore<Accounts.Event> store =
             EventStore.builder(service, "accounts", Accounts.TYPES).build();
     private final SyncMap<ProjectionRecord> records = ProjectionRegistry.records(service, "accounts");
-    private final EventHandler former = store.handler("mail", EventHandlerOptions.fromNow(), (event, token) -> {});
+    private final EventHandler former =
+            store.blockingHandler("mail", EventHandlerOptions.fromNow(), (event, token) -> {});
     private final Version checkpoint = Accounts.fill(store, "a", 2);
     private final Set<String> defined = new HashSet<>(Set.of(CREATED));
 
@@ -44,7 +45,7 @@ class RenameCheckTest {
 
     /** Defines the new handler. Each call of the result performs a check, and returns the disagreements. */
     private Supplier<List<String>> create(EventHandlerOptions options) {
-        store.handler("letters", options, (event, token) -> {});
+        store.blockingHandler("letters", options, (event, token) -> {});
         ProjectionRecord created = records.get(CREATED).orElseThrow().value();
         Projection unrelated = store.projection("sum", MemoryReadModel.of(() -> 0L, (sum, event) -> sum));
         RenameCheck check = new RenameCheck(unrelated.definition(), records, defined::contains);

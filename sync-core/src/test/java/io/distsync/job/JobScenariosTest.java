@@ -231,6 +231,40 @@ class JobScenariosTest {
         assertThat(job.outcomes()).containsExactly(TIMED_OUT, SUCCEEDED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"60, 0, 360", "86400, 0, 3600", "60, 5000, 5001"})
+    void taskThatHangsIsReportedUntilItReturns(long delaySeconds, long limitSeconds, long reportedAfterSeconds) {
+        JobOptions unlimited = JobOptions.defaults().withLease(Duration.ofHours(1));
+        JobOptions options = limitSeconds == 0 ? unlimited : unlimited.withTimeLimit(Duration.ofSeconds(limitSeconds));
+        SimulatedNode hanging = world.start(
+                "a",
+                node -> node.jobs.schedule(
+                        "job", JobSchedule.fixedDelay(Duration.ofSeconds(delaySeconds)), options, run -> {
+                            world.ledger.onStart(run, node);
+                            node.process.sleep(reportedAfterSeconds * 1_000 + 5_000);
+                            world.ledger.onWorked(run);
+                        }));
+
+        world.run(reportedAfterSeconds * 1_000 - 500);
+        assertThat(hanging.jobs.status().get(0).problem()).isNull();
+        world.run(1_000);
+        assertThat(hanging.jobs.status().get(0).problem()).startsWith("its task for");
+        world.run(5_000);
+        assertThat(hanging.jobs.status().get(0).problem()).isNull();
+    }
+
+    @Test
+    void onlyLateRunIsLogged() {
+        SimulatedNode node = world.start("a", running(every(300), JobOptions.defaults(), 50));
+        world.run(310_000);
+        world.replace(node, 400_000, node.application);
+
+        world.run(600_000);
+
+        assertThat(job.succeeded()).isEqualTo(atSeconds(300, 600, 900));
+        assertThat(world.warnings).singleElement().asString().contains("late");
+    }
+
     private SimulatedNode awaitFirstCall() {
         world.runUntil(() -> !job.calls.isEmpty(), 70_000);
         return job.calls.get(0).node();

@@ -10,10 +10,13 @@ import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoredJobTest {
 
@@ -74,6 +77,37 @@ class StoredJobTest {
         job.setDefinition(job.redefine(slower, 105), nextVersion());
 
         assertThat(StoredJob.storedNextDue(job.facts(WHOLE))).isEqualTo(1_100);
+    }
+
+    @Test
+    void scheduleThatReturnsIsNotOverdueForNodesWithoutTheJob() {
+        StoredJob job = defined();
+        job.setState(WHOLE, finished(100, null), nextVersion());
+
+        job.setDefinition(new Definition("schedule", 905, 910, false, 0), nextVersion());
+
+        assertThat(job.firstUnfinishedDue()).isEqualTo(910);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "resumed, 2, 5, false",
+        "restored and resumed, 2, 100, false",
+        "created again, 2, 150, true",
+        "rewound, 0, 5, true"
+    })
+    void pauseIsLostUnlessItWasResumed(String event, long epoch, long since, boolean lost) {
+        StoredJob former = defined();
+        former.setState(WHOLE, finished(100, null), nextVersion());
+        former.setDefinition(new Definition("schedule", 5, 10, true, 0), nextVersion());
+        StoredJob current = new StoredJob("job");
+        current.setDefinition(new Definition("schedule", since, 10, false, 0), new Version(epoch, 1, 0));
+        LostPauses pauses = new LostPauses();
+
+        pauses.suspect(List.of(former));
+        pauses.compare(current);
+
+        assertThat(pauses.contains("job")).as(event).isEqualTo(lost);
     }
 
     @Test

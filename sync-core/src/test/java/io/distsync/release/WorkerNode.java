@@ -108,6 +108,7 @@ final class WorkerNode implements WorkerCommands {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // This class also runs on release 0.2.0.
     public void startHandler(String store) {
         List<Version> positions = handled.computeIfAbsent(store, absent -> new CopyOnWriteArrayList<>());
         EventHandlerOptions options = EventHandlerOptions.fromBeginning()

@@ -112,7 +112,7 @@ class ChangeOfModeTest {
     /** Runs an event handler to the end of the store, and returns the amounts that it has received. */
     private static List<Long> handle(ApplicationContext node, Shop shop) {
         List<Long> amounts = new CopyOnWriteArrayList<>();
-        try (EventHandler handler = shop.events.handler(
+        try (EventHandler handler = shop.events.blockingHandler(
                 "mail",
                 EventHandlerOptions.fromBeginning(),
                 (event, token) -> amounts.add(event.data().amount()))) {

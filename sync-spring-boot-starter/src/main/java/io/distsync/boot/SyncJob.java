@@ -5,6 +5,7 @@ import io.distsync.job.JobRun;
 import io.distsync.job.SyncJobs;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -20,16 +21,19 @@ import java.util.concurrent.TimeUnit;
  * void sendInvoices(JobRun run) { invoices.sendUpTo(run.due()); }
  * }</pre>
  *
- * <p><b>The method</b> returns {@code void}, and has no parameter or one {@link JobRun}. It must do its work before it returns,
- * so it cannot be {@code @Async}. Each attempt looks up the bean and calls it through its proxy. The rules for proxies are those
- * of {@link SyncLocked}. A call from application code is an ordinary call, and no run of the job.
+ * <p><b>The method</b> has no parameter or one {@link JobRun}. If it returns a future or a reactive type, or is a suspending
+ * function, the attempt ends with that result. Other results are ignored. The method cannot be {@code @Async}. Each attempt looks
+ * up the bean, and calls it with its advice. A call from application code is an ordinary call, and can overlap with a run.
+ *
+ * <p>Each of several annotations on a method declares a job with its own name. These jobs do not exclude each other.
  *
  * <p><b>Shards.</b> With {@link EachShard}, each shard has its own due times, history and transaction. If the number of
  * shards changes while only some have finished a due time, all new shards run it.
  *
  * <p><b>Transactions.</b> If the method has a read-write transaction on the store's database in PostgreSQL mode, that transaction
  * also finishes the run. Its rows then commit at most once for each due time, and every exception rolls it back, even a checked
- * one. In every mode, an attempt fails if the method's transaction rolls back.
+ * one. In every mode, an attempt fails if the method's transaction rolls back. The transaction of a method with an asynchronous
+ * result ends before the work, so it does not finish the run.
  *
  * <p><b>Migration.</b> The method can keep {@link SyncLocked} or ShedLock's {@code @SchedulerLock} while older nodes still call
  * it through {@code @Scheduled}. A scheduled run is skipped if such a node holds the lock. Manual runs, further attempts and the
@@ -38,11 +42,20 @@ import java.util.concurrent.TimeUnit;
  * <p>Exactly one of the cron expression, the fixed rate and the fixed delay must be set. The value {@code "-"} disables the job
  * on this node. All texts may contain placeholders ({@code ${…}}) and expressions ({@code #{…}}). A duration has a format such as
  * {@code 30s} or {@code PT30S}, or is a number in the {@link #timeUnit()}. An invalid attribute makes startup fail.
+ * All texts except the name and the scheduler follow live configuration.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
+@Repeatable(SyncJob.List.class)
 public @interface SyncJob {
+
+    /**
+     * The cron expression, rate or delay of a job that runs only after {@link SyncJobs#trigger}.
+     *
+     * @since 0.3.0
+     */
+    String MANUAL = "manual";
 
     /** The unique name under which the store remembers the job. A job with another name is a new job. */
     String name();
@@ -88,6 +101,14 @@ public @interface SyncJob {
     /** The number of missed due times that are made up: from 0 to 1,000, or {@link JobOptions#ALL}. */
     int catchUp() default 1;
 
+    /**
+     * The age beyond which a missed due time is not made up. By default, there is no limit.
+     *
+     * @see JobOptions#withMaxCatchUpAge
+     * @since 0.3.0
+     */
+    String maxCatchUpAge() default "";
+
     /** The number of further attempts after an exception or the time limit. */
     int retries() default 0;
 
@@ -102,4 +123,27 @@ public @interface SyncJob {
 
     /** The time after which other nodes notice the crash of an attempt. Defaults to {@code sync.jobs.lease}. */
     String lease() default "";
+
+    /**
+     * The qualifier or bean name of the scheduler whose {@code TaskDecorator} and {@code ErrorHandler} apply. Defaults to the
+     * scheduler that {@code @Scheduled} would use, and a {@code SchedulingConfigurer} overrides both.
+     * The size of its pool does not limit the jobs.
+     *
+     * @since 0.3.0
+     */
+    String scheduler() default "";
+
+    /**
+     * The container of repeated {@link SyncJob} annotations.
+     *
+     * @since 0.3.0
+     */
+    @Documented
+    @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface List {
+
+        /** The jobs of the method. */
+        SyncJob[] value();
+    }
 }

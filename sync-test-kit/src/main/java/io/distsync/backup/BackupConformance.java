@@ -210,7 +210,7 @@ public abstract class BackupConformance {
         old.events.deleteStream("deleted", Expected.any());
         long shared = appendToSharedChunks(old, new DirectStore(stores.source()));
         EventHandler handler = old.events
-                .handler("mail", EventHandlerOptions.after(old.events.position()), (event, run) -> {})
+                .blockingHandler("mail", EventHandlerOptions.after(old.events.position()), (event, run) -> {})
                 .start(old.elections);
         Projection projection = old.events.projection("sum", old.sum);
         projection.rebuildAcceptingLoss();

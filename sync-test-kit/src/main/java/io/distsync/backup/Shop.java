@@ -64,7 +64,7 @@ final class Shop implements AutoCloseable {
     }
 
     EventHandler startHandler(Consumer<Long> amounts) {
-        return events.handler(
+        return events.blockingHandler(
                         "mail",
                         EventHandlerOptions.fromBeginning(),
                         (event, run) -> amounts.accept(event.data().amount()))

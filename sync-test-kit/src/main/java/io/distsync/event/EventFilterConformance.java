@@ -65,7 +65,7 @@ abstract class EventFilterConformance extends ProjectionTestBase {
                         .withUpcaster("noted.v0", String.class, text -> new Noted(0, text)),
                 builder -> builder);
 
-        EventHandler handler = store.handler(
+        EventHandler handler = store.blockingHandler(
                         "mail",
                         EventHandlerOptions.fromBeginning().withFilter(EventFilter.only(Booked.class)),
                         (event, token) -> received.add(event.data().amount()))

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ abstract class HandlerConformance extends ProjectionTestBase {
     private final List<Call> calls = new CopyOnWriteArrayList<>();
 
     private EventHandler define(Node node, EventHandlerOptions options, LongConsumer during) {
-        return node.store.handler("mail", options.withRetryTime(Duration.ZERO), (event, token) -> {
+        return node.store.blockingHandler("mail", options.withRetryTime(Duration.ZERO), (event, token) -> {
             calls.add(new Call(node.name(), event.data().amount(), event.id(), token));
             during.accept(event.data().amount());
             if (event.data().amount() == POISON && !repaired) {
@@ -352,12 +353,38 @@ abstract class HandlerConformance extends ProjectionTestBase {
         Version skipped = old.book("a", 2);
         Node node = new Node();
 
-        node.store.handler("letters", fromNow(), (event, token) -> {}).start(node.elections);
+        node.store.blockingHandler("letters", fromNow(), (event, token) -> {}).start(node.elections);
 
         eventually()
                 .untilAsserted(() -> assertThat(disagreementsOf(node))
                         .singleElement()
                         .asString()
                         .contains("'letters'", "skipped", skipped.toString(), "removeHandler(\"mail\")"));
+    }
+
+    @Test
+    @DisplayName("V15: an event whose future fails has failed, and every node measures the time without progress")
+    void failedFuture() {
+        Node node = new Node();
+        CompletableFuture<Void> effect = new CompletableFuture<>();
+        EventHandlerOptions options =
+                EventHandlerOptions.fromBeginning().withRetryTime(Duration.ZERO).withStallTime(Duration.ofMillis(1));
+        List<EventHandler> handlers = Stream.of(node, new Node())
+                .map(each -> each.store
+                        .asyncHandler("mail", options, (event, token) -> effect)
+                        .start(each.elections))
+                .toList();
+        node.book("a", 1);
+        try {
+            eventually()
+                    .until(() ->
+                            handlers.stream().allMatch(each -> each.status().state() == State.STALLED));
+        } finally {
+            effect.completeExceptionally(new ArithmeticException("refused"));
+        }
+
+        ProjectionStatus failed = eventually().until(handlers.get(0)::status, status -> status.state() == State.FAILED);
+        assertThat(failed.problem()).contains("event 1", "ArithmeticException");
+        assertThat(failed.active().checkpoint()).isEqualTo(Version.ABSENT);
     }
 }

@@ -95,7 +95,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
         KindUnderTest remote = inventory(new Node());
         Node node = new Node();
         node.store
-                .handler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {})
+                .blockingHandler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {})
                 .start(node.elections);
         start(node, Kind.MEMORY, FailurePolicy.STOP);
         node.book("a", 1, POISON);

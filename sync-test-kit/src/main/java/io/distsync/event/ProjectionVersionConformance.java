@@ -17,8 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules for versions of projections. Version 1 adds each amount once, version 2 ten times, and version 3 a hundred times. */
+/**
+ * The rules for versions of projections. Version 1 adds each amount once, version 2 ten times, and version 3 a hundred times.
+ * This class is long because all its cases share these versions.
+ */
 abstract class ProjectionVersionConformance extends ProjectionTestBase {
+
+    private Duration stallTime = Duration.ofDays(1);
 
     private Running start(Node node, Kind kind, int version) {
         return start(node, kind, version, amount -> {});
@@ -30,8 +35,10 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
             during.accept(event.amount());
             return factor * event.amount();
         });
-        ProjectionOptions options =
-                ProjectionOptions.defaults().withVersion(version).withRetryTime(Duration.ZERO);
+        ProjectionOptions options = ProjectionOptions.defaults()
+                .withVersion(version)
+                .withRetryTime(Duration.ZERO)
+                .withStallTime(stallTime);
         return new Running(
                 node.store.projection("sum", model.contents(), options).start(node.elections), model);
     }
@@ -131,6 +138,52 @@ abstract class ProjectionVersionConformance extends ProjectionTestBase {
         old.projection().rebuild();
         assertThat(old.sumAt(end)).isEqualTo(3);
         awaitSum(start(newNode, kind, 2), 30);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MAP", "SQL"})
+    @DisplayName("V16: when only old nodes remain, their reads become current without a command")
+    void withdrawnVersion(Kind kind) {
+        stallTime = Duration.ofMillis(50);
+        Node oldNode = new Node();
+        Node newNode = new Node();
+        Running old = start(oldNode, kind, 1);
+        old.sumAt(oldNode.book("a", 1));
+        Running canary = start(newNode, kind, 2);
+        awaitOwner(old, newNode);
+
+        canary.projection().close();
+
+        assertThat(old.sumAt(oldNode.book("a", 2))).isEqualTo(3);
+        awaitOwner(old, oldNode);
+        awaitSum(start(newNode, kind, 2), 30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @DisplayName("V16: a higher version switches when it is ready, or when it awaits events that no other node applies")
+    void switchAfterReadiness(boolean becomesReady) {
+        Node oldNode = new Node();
+        Node newNode = new Node();
+        Running old = start(oldNode, Kind.MAP, 1);
+        old.sumAt(oldNode.book("a", 1));
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        newNode.store.processing().switchVersionsAfter(ready);
+        Running starting = start(newNode, Kind.MAP, 2);
+        for (long sum = 2; sum <= 4; sum++) {
+            Version end = oldNode.book("a", 1);
+            assertThat(starting.sumAt(end)).isEqualTo(sum);
+            starting.when(status ->
+                    status.rebuild() != null && status.rebuild().checkpoint().equals(end));
+        }
+
+        if (becomesReady) {
+            ready.complete(null);
+            awaitSum(old, 40);
+        } else {
+            old.projection().close();
+            assertThat(starting.sumAt(newNode.book("a", 1))).isEqualTo(50);
+        }
     }
 
     @Test

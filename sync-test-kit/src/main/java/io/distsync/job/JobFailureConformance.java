@@ -225,12 +225,16 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
         timers.advance(LEASE);
 
         awaitWithTimers(() -> other.outcomes().contains(TIMED_OUT));
+        assertThat(stuck.status().state()).isEqualTo(JobStatus.State.RUNNING);
+        assertThat(stuck.status().problem()).contains("still runs", "the time limit");
+        assertThat(other.jobs.history(JOB).get(0).detail()).endsWith("the task has not returned");
         now = at(1_000);
         other.schedule(JOB, EVERY_100, options, NO_WORK);
         assertRan(100, 100, 1_000);
         blocker.open();
         settle(stuck, other);
         assertThat(other.outcomes()).containsExactly(TIMED_OUT, SUCCEEDED, MISSED, SUCCEEDED);
+        assertThat(stuck.status().problem()).isNull();
     }
 
     @Test
@@ -316,5 +320,76 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
         awaitWithTimers(() -> dueTimes(JOB).contains(at(200)));
         moveTo(300, node);
         assertThat(dueTimes(JOB)).containsOnly(at(100), at(200), at(300)).isSorted();
+    }
+
+    @Test
+    @DisplayName("J11: a running node restores a lost pause, also of a job that it has not scheduled")
+    void pauseSurvivesLossOfData() {
+        Node node = start(EVERY_100, CATCH_UP_ALL).schedule("foreign", EVERY_100, OPTIONS, NO_WORK);
+        node.jobs.unschedule("foreign");
+        moveTo(150, node);
+        node.jobs.pause(JOB);
+        node.jobs.pause("foreign");
+        moveTo(250, node);
+
+        nodes.loseEverything("sync.jobs:" + nodes.unique("jobs"));
+
+        Node observer = new Node();
+        awaitWithTimers(() -> observer.jobs.fetchStatus().size() == 2);
+        moveTo(350, node);
+        assertThat(observer.jobs.fetchStatus()).allMatch(job -> job.state() == JobStatus.State.PAUSED);
+        assertRan(100);
+        node.jobs.resume(JOB);
+        settle(node);
+        assertRan(100, 200, 300);
+    }
+
+    @Test
+    @DisplayName("J11: a lost pause returns although a new node has stored the job first")
+    void pauseSurvivesEarlierRegistration() {
+        Node witness = start(EVERY_100, OPTIONS);
+        witness.jobs.pause(JOB);
+        assertThat(witness.jobs.stop()).succeedsWithin(BOUND);
+        nodes.loseEverything("sync.jobs:" + nodes.unique("jobs"));
+        now = at(50);
+        Node fresh = start(EVERY_100, OPTIONS);
+
+        witness.jobs.start();
+
+        awaitWithTimers(() -> fresh.status().state() == JobStatus.State.PAUSED);
+    }
+
+    @Test
+    @DisplayName("J12: a manual job runs only on request, and a later schedule has no past")
+    void manualJob() {
+        Node node = start(JobSchedule.manual(), CATCH_UP_ALL);
+        moveTo(950, node);
+        node.jobs.trigger(JOB);
+        settle(node);
+        assertThat(node.status().nextDue()).isNull();
+
+        node.jobs.unschedule(JOB);
+        moveTo(1_000, node.schedule(JOB, EVERY_100, CATCH_UP_ALL, NO_WORK));
+
+        assertRan(950, 1_000);
+    }
+
+    @Test
+    @DisplayName("J21: a node that is not ready starts only the runs that it requests itself, and uses up no others")
+    void nodeThatIsNotReady() {
+        Node node = new Node(SyncJobs.Builder::stopped);
+        node.jobs.startOnRequest();
+        node.schedule(JOB, EVERY_100, OPTIONS, NO_WORK).schedule("remote", JobSchedule.manual(), OPTIONS, NO_WORK);
+        moveTo(150, node);
+
+        new Node().jobs.trigger("remote");
+        node.jobs.trigger(JOB);
+        settle(node);
+        assertThat(runs).extracting(JobRun::job, JobRun::isManual).containsExactly(tuple(JOB, true));
+
+        node.jobs.start();
+        settle(node);
+        assertThat(dueTimes(JOB)).containsExactly(at(150), at(100));
+        assertThat(dueTimes("remote")).hasSize(1);
     }
 }

@@ -167,6 +167,21 @@ public abstract class JobScheduleConformance extends JobTestBase {
                 .containsExactly(tuple(SUCCEEDED, at(300)), tuple(MISSED, at(100)));
     }
 
+    @Test
+    @DisplayName("J3: a due time beyond the maximum age is missed, whatever the catch-up allows")
+    void maxCatchUpAge() {
+        Node node = new Node()
+                .schedule(JOB, EVERY_100, OPTIONS.withMaxCatchUpAge(Duration.ofSeconds(49)), NO_WORK)
+                .schedule("all", EVERY_100, CATCH_UP_ALL.withMaxCatchUpAge(Duration.ofSeconds(150)), NO_WORK);
+
+        moveTo(450, node);
+        moveTo(500, node);
+
+        assertThat(dueTimes("all")).containsExactly(at(300), at(400), at(500));
+        assertThat(dueTimes(JOB)).containsExactly(at(500));
+        assertThat(node.outcomes()).containsExactly(MISSED, SUCCEEDED);
+    }
+
     List<Instant> dueTimes(String job) {
         return runs.stream()
                 .filter(run -> run.job().equals(job))

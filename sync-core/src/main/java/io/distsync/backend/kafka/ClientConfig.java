@@ -7,7 +7,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -25,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures and creates the Kafka clients of one backend. The application provides the connection settings. This class
  * overrides the settings that affect guarantees or latency, because the application tuned them for its own records.
+ * Explicit overrides apply last.
  * Each client gets a unique id, which Kafka uses to name threads and MBeans.
  */
 final class ClientConfig {
 
-    private static final int BATCH_BYTES = 64 * 1_024; // a commit of 256 small changes
+    static final int BATCH_BYTES = 64 * 1_024; // a commit of 256 small changes
     private static final int REQUEST_BYTES = 1 << 20;
     private static final int FETCH_BYTES = 50 << 20;
     private static final long BUFFER_BYTES = 32 << 20;
@@ -55,9 +55,29 @@ final class ClientConfig {
             ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG,
             ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG);
 
+    /**
+     * After a fatal error, such as a rejected login, the admin client fails every call until it has refreshed its metadata.
+     * Kafka's default would delay that by up to five minutes.
+     */
+    private static final int ADMIN_METADATA_AGE_MILLIS = 5_000;
+
+    /** The settings that overrides cannot change, with their only value. */
+    private static final Map<String, String> FIXED = Map.of(
+            ProducerConfig.ACKS_CONFIG,
+            "all",
+            ProducerConfig.MAX_BLOCK_MS_CONFIG,
+            "0",
+            ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+            "false",
+            ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+            "none",
+            ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
+            "false");
+
     private final Map<String, Object> admin;
     private final Map<String, Object> producer;
     private final Map<String, Object> consumer;
+    private final Map<String, Object> overrides;
     private final int maxPayloadBytes;
     private final String id =
             HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
@@ -66,6 +86,7 @@ final class ClientConfig {
             Map<String, Object> admin,
             Map<String, Object> producer,
             Map<String, Object> consumer,
+            Map<String, Object> overrides,
             int maxPayloadBytes) {
         if (maxPayloadBytes > Integer.MAX_VALUE - RecordFormat.OVERHEAD) {
             throw new IllegalArgumentException("maxPayloadBytes must be at most "
@@ -74,11 +95,31 @@ final class ClientConfig {
         this.admin = Map.copyOf(admin);
         this.producer = Map.copyOf(producer);
         this.consumer = Map.copyOf(consumer);
+        this.overrides = Map.copyOf(overrides);
         this.maxPayloadBytes = maxPayloadBytes;
+        overrides.forEach(this::checkOverride);
+    }
+
+    private void checkOverride(String name, Object value) {
+        String fixed = FIXED.get(name);
+        if (fixed != null && !fixed.equalsIgnoreCase(value.toString().trim())) {
+            throw new ConfigException(name, value, "distsync requires the value " + fixed);
+        }
+        if (name.startsWith("transaction") || name.startsWith("group.") || name.endsWith("serializer")) {
+            throw new ConfigException(name, value, "distsync uses no transactions, groups or custom serializers");
+        }
+        boolean limitsRecords =
+                name.equals(ProducerConfig.MAX_REQUEST_SIZE_CONFIG) || name.equals(ProducerConfig.BUFFER_MEMORY_CONFIG);
+        if (limitsRecords && clamp(0, value, Integer.MAX_VALUE) < maxRecordBytes()) {
+            throw new ConfigException(
+                    name,
+                    value,
+                    "a record can have " + maxRecordBytes() + " bytes; raise the value or lower sync.max-payload-size");
+        }
     }
 
     String bootstrapServers() {
-        return String.valueOf(admin.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
+        return String.valueOf(adminConfig().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
     }
 
     Admin admin() {
@@ -107,15 +148,23 @@ final class ClientConfig {
         Map<String, Object> config = common(admin, "admin");
         config.put(AdminClientConfig.RETRIES_CONFIG, Integer.MAX_VALUE); // within the timeout of a call
         config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 2 * REQUEST_TIMEOUT_MILLIS);
+        override(config);
+        config.compute(
+                AdminClientConfig.METADATA_MAX_AGE_CONFIG,
+                (name, given) -> clamp(100, given, ADMIN_METADATA_AGE_MILLIS));
         return config;
     }
 
     Map<String, Object> producerConfig() {
         Map<String, Object> config = common(producer, "producer");
         config.put(ProducerConfig.ACKS_CONFIG, "all");
-        config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
+        // Some brokers forbid idempotent writes. Readers drop duplicates in any case.
+        boolean idempotent = !String.valueOf(config.get(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG))
+                .trim()
+                .equalsIgnoreCase("false");
+        config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, idempotent);
         config.put(ProducerConfig.RETRIES_CONFIG, Integer.MAX_VALUE); // within delivery.timeout.ms
-        config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 5); // with more, the order is lost
+        config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, idempotent ? 5 : 1); // keeps the order
         // Redis driver threads send and must not block. A commit that does not fit stays in the outbox.
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         config.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, METADATA_IDLE.toMillis());
@@ -128,6 +177,7 @@ final class ClientConfig {
                 (name, given) -> Math.max(requestTimeout(config), clamp(2_000, given, 120_000)));
         config.remove(ProducerConfig.PARTITIONER_CLASS_CONFIG);
         config.keySet().removeIf(name -> name.startsWith("transaction"));
+        override(config);
         return config;
     }
 
@@ -147,6 +197,7 @@ final class ClientConfig {
         config.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, Math.max(PARTITION_FETCH_BYTES, maxRecordBytes()));
         // Assigning a partition and closing the consumer both wait for the fetch in flight.
         config.compute(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (name, given) -> clamp(10, given, 500));
+        override(config);
         return config;
     }
 
@@ -157,18 +208,28 @@ final class ClientConfig {
 
     private Map<String, Object> common(Map<String, Object> given, String role) {
         Map<String, Object> config = new HashMap<>(given);
-        config.merge(CommonClientConfigs.CLIENT_ID_CONFIG, DEFAULT_ID, (name, fallback) -> name);
-        config.compute(CommonClientConfigs.CLIENT_ID_CONFIG, (key, name) -> name + "-" + id + "-" + role);
-        config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, requestTimeout(config));
-        config.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 100);
-        config.put(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG, 1_000);
-        config.put(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, 50);
-        config.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 1_000);
+        config.putAll(overrides); // Other settings are derived from them.
+        config.merge(AdminClientConfig.CLIENT_ID_CONFIG, DEFAULT_ID, (name, fallback) -> name);
+        config.compute(AdminClientConfig.CLIENT_ID_CONFIG, (key, name) -> name + "-" + id + "-" + role);
+        config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, requestTimeout(config));
+        config.put(AdminClientConfig.RETRY_BACKOFF_MS_CONFIG, 100);
+        config.put(AdminClientConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 1_000);
+        config.put(AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, 50);
+        config.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 1_000);
         return config;
     }
 
+    /** Applies the overrides. The client id already contains its override, and must stay unique. */
+    private void override(Map<String, Object> config) {
+        overrides.forEach((name, value) -> {
+            if (!name.equals(AdminClientConfig.CLIENT_ID_CONFIG)) {
+                config.put(name, value);
+            }
+        });
+    }
+
     private static int requestTimeout(Map<String, Object> config) {
-        return clamp(1_000, config.get(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG), REQUEST_TIMEOUT_MILLIS);
+        return clamp(1_000, config.get(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG), REQUEST_TIMEOUT_MILLIS);
     }
 
     /** Clamps the application's value. The upper bound is Kafka's default. */

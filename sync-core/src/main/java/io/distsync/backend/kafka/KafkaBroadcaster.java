@@ -9,6 +9,7 @@ import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -142,7 +143,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             throw e;
         }
         KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, time, startedAt, this::ready);
-        Publisher publisher = new Publisher(producer, kafkaTopics, outbox, scheduler);
+        Publisher publisher = new Publisher(producer, clients::producer, kafkaTopics, outbox, scheduler);
         RecordFeed feed =
                 new RecordFeed(clients::consumer, admin, kafkaTopics, outbox, scheduler, clients.maxRecordBytes());
         Components made = new Components(admin, kafkaTopics, publisher, feed);
@@ -203,6 +204,14 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
         }
     }
 
+    /** Returns the size of the largest record that Kafka accepts for the topic. */
+    int recordLimit(String topic) {
+        Components now = components;
+        return now == null
+                ? settings.expectedRecordLimit()
+                : now.kafkaTopics().of(topic).recordLimit();
+    }
+
     /** Sends a commit. The result states whether the brokers acknowledged it, and never fails. */
     CompletableFuture<Boolean> send(String topic, List<Change> commit) {
         Components now = components;
@@ -252,6 +261,17 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     @Override
     public void broadcast(String topic, List<Change> commit) {
         var unused = send(topic, commit);
+    }
+
+    @Override
+    public void onForeign(String topic, Version version) {
+        disagreements.report(
+                Disagreements.Kind.BROADCAST,
+                "",
+                "Kafka carries version " + version + " of topic '" + Text.quote(topic)
+                        + "', which the Redis of this node does not have. Nodes ignore such records, but your consumers"
+                        + " receive them. Unless Redis has just lost data, another environment uses the same Kafka"
+                        + " topics. Give each environment its own sync.prefix");
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,12 +68,14 @@ public final class KafkaSyncBackend implements SyncBackend {
     private final Scheduler scheduler;
     private final Outbox outbox;
     private final Duration brokerWait;
+    private final int maxPayloadBytes;
 
     private KafkaSyncBackend(Builder builder) {
         ClientConfig clients = builder.clients();
         TopicNames names = new TopicNames(builder.store.prefix(), builder.topics);
         scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-kafka");
         brokerWait = builder.brokerWait;
+        maxPayloadBytes = builder.store.maxPayloadBytes();
         broadcaster = new KafkaBroadcaster(
                 clients, names, builder.kafkaTopics(clients), scheduler, builder.time, Disagreements.of(this));
         try {
@@ -112,6 +116,7 @@ public final class KafkaSyncBackend implements SyncBackend {
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
+        RecordSize.check(commit, broadcaster.recordLimit(commit.topic()), maxPayloadBytes);
         CompletableFuture<CommitResult> response = new CompletableFuture<>();
         store.commit(commit).whenComplete((result, failure) -> {
             if (result == null) {
@@ -218,12 +223,16 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public BackendInfo info() {
         BackendInfo info = store.info();
+        Map<String, String> details = new HashMap<>(info.details());
+        if (outbox.lost() > 0) {
+            details.put(BackendInfo.LOST_BROADCASTS, Long.toString(outbox.lost()));
+        }
         return new BackendInfo(
                 "kafka",
                 info.serializes(),
                 info.maxPayloadBytes(),
                 info.unreachableSince(),
-                info.details(),
+                details,
                 broadcaster.info(outbox.waiting()));
     }
 
@@ -258,7 +267,7 @@ public final class KafkaSyncBackend implements SyncBackend {
     public void close() {
         scheduler.close();
         try {
-            broadcaster.close();
+            ShutdownDeadline.release(broadcaster::close);
         } finally {
             store.close();
         }
@@ -271,6 +280,7 @@ public final class KafkaSyncBackend implements SyncBackend {
         private final Map<String, Object> config;
         private Map<String, Object> producer;
         private Map<String, Object> consumer;
+        private Map<String, Object> overrides = Map.of();
         private Set<String> topics = Set.of();
         private boolean createTopics = true;
         private int partitions = 6;
@@ -304,6 +314,17 @@ public final class KafkaSyncBackend implements SyncBackend {
          */
         public Builder consumer(Map<String, ?> value) {
             consumer = Map.copyOf(value);
+            return this;
+        }
+
+        /**
+         * Sets properties for all three clients that take precedence over the given ones and over the backend's own
+         * choices. {@link #build()} rejects those that would lose records or block a commit, such as {@code acks=0}.
+         *
+         * @since 0.3.0
+         */
+        public Builder properties(Map<String, ?> value) {
+            overrides = Map.copyOf(value);
             return this;
         }
 
@@ -407,7 +428,7 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         private ClientConfig clients() {
-            return new ClientConfig(config, producer, consumer, store.maxPayloadBytes());
+            return new ClientConfig(config, producer, consumer, overrides, store.maxPayloadBytes());
         }
 
         private KafkaTopics.Settings kafkaTopics(ClientConfig clients) {

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the Kafka topics of a backend. Creates missing Kafka topics, corrects or rejects settings that would lose
  * records, and sends heartbeats to the brokers.
+ *
+ * <p>This class exceeds 400 lines because the steps of an inspection share the state of their Kafka topic.
  */
 final class KafkaTopics {
 
@@ -64,7 +67,13 @@ final class KafkaTopics {
             @Nullable Short replication,
             @Nullable Duration retention,
             int maxRecordBytes,
-            Duration heartbeat) {}
+            Duration heartbeat) {
+
+        /** Returns the record limit of a Kafka topic that has not been inspected yet. */
+        int expectedRecordLimit() {
+            return create ? maxRecordBytes : TopicSettings.assumedRecordLimit(maxRecordBytes);
+        }
+    }
 
     interface Listener {
 
@@ -77,13 +86,16 @@ final class KafkaTopics {
         private final String usualName;
         private volatile String name;
         private volatile int partitions;
+        private volatile int recordLimit;
         private volatile @Nullable String problem;
 
         private int failures;
 
         private boolean justCreated;
+        private boolean checked;
 
-        private KafkaTopic(String usualName, String name) {
+        private KafkaTopic(String usualName, String name, int recordLimit) {
+            this.recordLimit = recordLimit;
             this.usualName = usualName;
             this.name = name;
         }
@@ -91,6 +103,11 @@ final class KafkaTopics {
         /** Returns the actual name, or the planned name if the Kafka topic does not exist yet. */
         String name() {
             return name;
+        }
+
+        /** Returns the size of the largest record that the Kafka topic accepts. */
+        int recordLimit() {
+            return recordLimit;
         }
 
         /** Returns the partition count, or 0 while the Kafka topic is unusable. */
@@ -132,7 +149,9 @@ final class KafkaTopics {
         refresh = beats.compareTo(LONGEST_REFRESH) < 0 ? beats : LONGEST_REFRESH;
         this.unreachableSince = unreachableSince;
         this.listener = listener;
-        names.all().forEach(name -> kafkaTopics.put(name, new KafkaTopic(name, nameToCreate(name))));
+        names.all()
+                .forEach(name -> kafkaTopics.put(
+                        name, new KafkaTopic(name, nameToCreate(name), settings.expectedRecordLimit())));
     }
 
     void start() {
@@ -297,19 +316,24 @@ final class KafkaTopics {
                 .thenCombine(largestRequest, (present, largest) -> check(target, described, present, largest))
                 .handle((checked, failure) -> {
                     Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
-                    if (cause instanceof AuthorizationException) {
-                        log.debug(
-                                "No permission to read the settings of Kafka topic {}; skipping the check",
-                                target.name);
-                        return usable(target, described);
+                    if (cause != null && hidesSettings(target, cause)) {
+                        log.debug("Cannot read the settings of Kafka topic {}; skipping the check", target.name, cause);
+                        return usable(target, described, Map.of());
                     }
                     return cause == null ? checked : CompletableFuture.<Void>failedFuture(cause);
                 })
                 .thenCompose(done -> done);
     }
 
+    /** Returns whether the broker refuses to describe settings, or has repeatedly ignored the request. */
+    private static boolean hidesSettings(KafkaTopic target, Throwable cause) {
+        return !(cause instanceof RetriableException)
+                || (cause instanceof TimeoutException && target.failures > 0 && !target.checked);
+    }
+
     private CompletionStage<Void> check(
             KafkaTopic target, TopicDescription described, Config present, long largestRequest) {
+        target.checked = true;
         if (largestRequest < settings.maxRecordBytes()) {
             return markUnusable(
                     target,
@@ -325,28 +349,32 @@ final class KafkaTopics {
         if (problem != null) {
             return markUnusable(target, problem);
         }
-        return changes.isEmpty() ? usable(target, described) : change(target, described, changes);
-    }
-
-    private CompletionStage<Void> change(KafkaTopic target, TopicDescription described, Map<String, String> changes) {
+        if (changes.isEmpty()) {
+            return usable(target, described, changed);
+        }
+        Map<String, String> unchanged = TopicSettings.values(present);
         return topics.change(target.name, changes)
                 .handle((done, failure) -> {
                     if (failure == null) {
                         KafkaLogEvent.BROADCAST_TOPIC_CHANGED
                                 .on(log)
                                 .log("Changed settings of Kafka topic {}: {}", target.name, changes);
-                        return usable(target, described);
+                        return usable(target, described, changed);
                     }
                     Throwable cause = TopicAdmin.unwrap(failure);
-                    return cause instanceof RetriableException
-                            ? CompletableFuture.<Void>failedFuture(cause)
+                    if (cause instanceof RetriableException) {
+                        return CompletableFuture.<Void>failedFuture(cause);
+                    }
+                    return topicSettings.problem(unchanged, replicas) == null
+                            ? usable(target, described, unchanged)
                             : markUnusable(
                                     target, "it needs " + changes + ", but cannot be changed: " + cause.getMessage());
                 })
                 .thenCompose(done -> done);
     }
 
-    private CompletionStage<Void> usable(KafkaTopic target, TopicDescription described) {
+    private CompletionStage<Void> usable(KafkaTopic target, TopicDescription described, Map<String, String> present) {
+        target.recordLimit = topicSettings.recordLimit(present);
         int now = described.partitions().size();
         boolean differs = target.partitions != now;
         target.partitions = now;

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
@@ -42,7 +43,7 @@ final class Publisher {
     /** While sending fails, every nth availability check still succeeds, to detect a recovery. */
     private static final int PROBE_EVERY = 8;
 
-    private final Producer<byte[], byte[]> producer;
+    private final CurrentProducer producer;
     private final KafkaTopics kafkaTopics;
     private final Outbox outbox;
     private final Scheduler scheduler;
@@ -56,8 +57,17 @@ final class Publisher {
 
     private record Id(String topic, Version last) {}
 
-    Publisher(Producer<byte[], byte[]> producer, KafkaTopics kafkaTopics, Outbox outbox, Scheduler scheduler) {
-        this.producer = producer;
+    Publisher(
+            Producer<byte[], byte[]> first,
+            Supplier<Producer<byte[], byte[]>> replacements,
+            KafkaTopics kafkaTopics,
+            Outbox outbox,
+            Scheduler scheduler) {
+        this.producer = new CurrentProducer(
+                first,
+                replacements,
+                scheduler,
+                () -> List.copyOf(lookUps.keySet()).forEach(this::lookUpAgain));
         this.kafkaTopics = kafkaTopics;
         this.outbox = outbox;
         this.scheduler = scheduler;
@@ -67,6 +77,7 @@ final class Publisher {
     private final class PendingCommit implements Callback {
 
         private final Id id;
+        private final Producer<byte[], byte[]> sender = producer.get();
         private final AtomicInteger missing;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private volatile @Nullable Throwable failure;
@@ -89,12 +100,14 @@ final class Publisher {
             if (missing.addAndGet(-records) > 0) {
                 return;
             }
-            inFlight.remove(id);
+            inFlight.remove(id, this); // A failed producer can report one record twice.
             Throwable cause = failure;
             if (cause == null) {
                 problem = null;
+                producer.succeeded();
                 outbox.confirm(id.topic(), id.last());
             } else {
+                producer.failed(sender, cause);
                 failed(this, cause);
             }
             done.complete(cause == null);
@@ -121,7 +134,7 @@ final class Publisher {
             return;
         }
         try {
-            var unused = producer.partitionsFor(kafkaTopic);
+            var unused = producer.get().partitionsFor(kafkaTopic);
             found.complete(null);
         } catch (KafkaException e) {
             log.trace("Waiting for the metadata of Kafka topic {}", kafkaTopic, e);
@@ -164,8 +177,8 @@ final class Publisher {
         int taken = 0;
         try {
             while (taken < commit.size() && sending.failure == null) {
-                var unused =
-                        producer.send(RecordFormat.record(target.name(), partition, key, commit.get(taken)), sending);
+                var unused = sending.sender.send(
+                        RecordFormat.record(target.name(), partition, key, commit.get(taken)), sending);
                 taken++;
             }
         } catch (Throwable e) { // For example, a compression library failed to load.
@@ -209,7 +222,7 @@ final class Publisher {
         log.debug("Broadcast of topic '{}' at {} timed out", id.topic(), id.last(), failure);
     }
 
-    /** Reloads the metadata, which the producer drops when it loses all brokers. */
+    /** Reloads the metadata, which a producer lacks when it is new or has lost all brokers. */
     private void lookUpAgain(String kafkaTopic) {
         CompletableFuture<Void> known = lookUps.get(kafkaTopic);
         if (known != null && known.isDone() && lookUps.remove(kafkaTopic, known)) {

@@ -8,16 +8,15 @@ import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +39,8 @@ final class RecordFormat {
     static final String REQUEST = "sync-request";
     static final String PLACE = "sync-place";
 
-    private static final int HEADERS = 9;
+    private static final int MURMUR_SEED = 0x9747b28c;
+    private static final int MURMUR_FACTOR = 0x5bd1e995;
 
     /** An upper bound for the size of a record's key and headers. */
     static final int OVERHEAD = 16 * 1_024;
@@ -55,28 +55,43 @@ final class RecordFormat {
 
     /** Returns the partition of a topic, by the formula of Kafka's default partitioner. */
     static int partition(byte[] topic, int partitions) {
-        return Utils.toPositive(Utils.murmur2(topic)) % partitions;
+        return (murmur2(topic) & Integer.MAX_VALUE) % partitions;
+    }
+
+    /** Computes the 32-bit MurmurHash2 with Kafka's seed. Kafka has no public API for it. */
+    private static int murmur2(byte[] key) {
+        ByteBuffer words = ByteBuffer.wrap(key).order(ByteOrder.LITTLE_ENDIAN);
+        int hash = MURMUR_SEED ^ key.length;
+        while (words.remaining() >= Integer.BYTES) {
+            int word = words.getInt() * MURMUR_FACTOR;
+            hash = (hash * MURMUR_FACTOR) ^ ((word ^ (word >>> 24)) * MURMUR_FACTOR);
+        }
+        if (words.hasRemaining()) {
+            for (int shift = 0; words.hasRemaining(); shift += Byte.SIZE) {
+                hash ^= Byte.toUnsignedInt(words.get()) << shift;
+            }
+            hash *= MURMUR_FACTOR;
+        }
+        hash = (hash ^ (hash >>> 13)) * MURMUR_FACTOR;
+        return hash ^ (hash >>> 15);
     }
 
     static ProducerRecord<byte[], byte[]> record(String kafkaTopic, int partition, byte[] topic, Change change) {
         Payload payload = change.payload();
-        Header[] headers = new Header[HEADERS + change.headers().size()];
-        headers[0] = new RecordHeader(FORMAT, ONE);
-        headers[1] = new RecordHeader(TOPIC, topic);
-        headers[2] = new RecordHeader(KEY, KeyEncoding.encode(change.key()));
-        headers[3] = new RecordHeader(VERSION, VersionEncoding.bytes(change.version()));
-        headers[4] = new RecordHeader(PREVIOUS_LINK, ascii(VersionEncoding.link(change.previousLink())));
-        headers[5] = new RecordHeader(PREVIOUS, VersionEncoding.bytes(change.previous()));
-        headers[6] = new RecordHeader(CAUSE, ascii(change.cause().name()));
-        headers[7] = new RecordHeader(REQUEST, ascii(change.request().toString()));
-        headers[8] = new RecordHeader(PLACE, ascii(change.index() + "/" + change.count()));
-        int next = HEADERS;
-        for (Map.Entry<String, String> header : change.headers().entrySet()) {
-            headers[next++] =
-                    new RecordHeader(header.getKey(), header.getValue().getBytes(StandardCharsets.UTF_8));
-        }
-        return new ProducerRecord<>(
-                kafkaTopic, partition, topic, payload == null ? null : payload.bytes(), List.of(headers));
+        ProducerRecord<byte[], byte[]> record =
+                new ProducerRecord<>(kafkaTopic, partition, topic, payload == null ? null : payload.bytes());
+        Headers headers = record.headers();
+        headers.add(FORMAT, ONE);
+        headers.add(TOPIC, topic);
+        headers.add(KEY, KeyEncoding.encode(change.key()));
+        headers.add(VERSION, VersionEncoding.bytes(change.version()));
+        headers.add(PREVIOUS_LINK, ascii(VersionEncoding.link(change.previousLink())));
+        headers.add(PREVIOUS, VersionEncoding.bytes(change.previous()));
+        headers.add(CAUSE, ascii(change.cause().name()));
+        headers.add(REQUEST, ascii(change.request().toString()));
+        headers.add(PLACE, ascii(change.index() + "/" + change.count()));
+        change.headers().forEach((name, value) -> headers.add(name, value.getBytes(StandardCharsets.UTF_8)));
+        return record;
     }
 
     private static byte[] ascii(String text) {

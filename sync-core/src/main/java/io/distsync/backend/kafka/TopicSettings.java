@@ -1,5 +1,6 @@
 package io.distsync.backend.kafka;
 
+import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param retention the retention of new Kafka topics, or {@code null} for the brokers' default
  */
 record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
+
+    /** Fits Kafka's default of 1,048,588 bytes, and a request of Azure Event Hubs, which has at most 1,046,528. */
+    private static final int USUAL_RECORD_LIMIT = 1_045_504;
+
+    /** Returns the record limit for unknown settings. A payload size above the default implies a Kafka topic that fits it. */
+    static int assumedRecordLimit(int maxRecordBytes) {
+        return maxRecordBytes > Limits.DEFAULT_MAX_PAYLOAD_BYTES + RecordFormat.OVERHEAD
+                ? maxRecordBytes
+                : USUAL_RECORD_LIMIT;
+    }
+
+    /** Returns the size of the largest record that may be sent to a Kafka topic with these settings. */
+    int recordLimit(Map<String, String> present) {
+        return (int) Math.min(
+                maxRecordBytes,
+                number(present, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, assumedRecordLimit(maxRecordBytes)));
+    }
 
     /** Returns the settings for a new Kafka topic. */
     Map<String, String> initial() {
@@ -56,9 +74,10 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
                     + " so compaction would leave the last one only";
         }
         long largest = largestRecord(present);
-        if (largest < maxRecordBytes) {
-            return "its max.message.bytes is " + largest + ", but must be at least " + maxRecordBytes
-                    + " for the maximum payload size; raise the setting or lower that size";
+        int batch = Math.min(ClientConfig.BATCH_BYTES, maxRecordBytes);
+        if (largest < batch) {
+            return "its max.message.bytes is " + largest + ", but must be at least " + batch
+                    + " for a batch of records";
         }
         long insync = number(present, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 0);
         if (insync > replicas) {

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
+import io.distsync.version.Version;
 import java.util.List;
 
 /**
@@ -37,4 +38,12 @@ public interface Broadcaster {
      * @since 0.3.0
      */
     default void onBypassed(String topic) {}
+
+    /**
+     * Signals that the broadcaster has brought a commit that this store does not have. Subscriptions never receive such commits.
+     * Only some of them cause a call.
+     *
+     * @since 0.3.0
+     */
+    default void onForeign(String topic, Version version) {}
 }

@@ -6,13 +6,17 @@ import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.script.Message;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The live feed of one topic on this node. It passes commits and heads to the followers of the topic. */
 final class Feed {
@@ -30,11 +34,20 @@ final class Feed {
         MISSED
     }
 
+    private static final Logger log = LoggerFactory.getLogger(Feed.class);
+
     final String topic;
+    final BroadcastGate gate = new BroadcastGate();
+
+    /** Whether a timer watches the commits that wait at the gate. */
+    final AtomicBoolean watchingGate = new AtomicBoolean();
 
     /** The server of the channel, once it is known. The monitor of {@link Feeds} guards this field. */
     @Nullable
     Server subscribedAt;
+
+    /** Orders the commits that pass the gate, which either of two threads may release. */
+    private final Mailbox admissions = Mailbox.direct(this::recover);
 
     private final SubscriberIndex subscribers = new SubscriberIndex();
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
@@ -96,6 +109,7 @@ final class Feed {
     void setAttached(boolean attached) {
         if (isAttached() != attached) {
             attachment++;
+            gate.forget(head -> true); // The next server may have lost these commits.
             lastHead = null;
         }
         forEachFollower(attached ? Follower::connected : Follower::disconnected);
@@ -136,8 +150,33 @@ final class Feed {
         return isFirst;
     }
 
-    /** Delivers a broadcast commit. One thread calls this method, with commits in any order. */
-    void deliver(List<Change> commit) {
+    /** Delivers the commit of a head from Redis, if the broadcaster has already brought it. */
+    void release(Version head) {
+        admissions.post(() -> {
+            List<Change> commit = gate.announce(head);
+            if (commit != null) {
+                deliver(commit);
+            }
+        });
+    }
+
+    /** Delivers a broadcast commit once Redis has announced it. Commits may arrive in any order. */
+    void offer(List<Change> commit, Runnable ifWithheld) {
+        admissions.post(() -> {
+            if (gate.admit(commit)) {
+                deliver(commit);
+            } else {
+                ifWithheld.run();
+            }
+        });
+    }
+
+    private void recover(Throwable failure) {
+        log.debug("Failed to deliver a commit of topic '{}'; reading the log instead", topic, failure);
+        forEachFollower(this::attach);
+    }
+
+    private void deliver(List<Change> commit) {
         Version version = commit.get(commit.size() - 1).version();
         boolean continues;
         synchronized (this) {
@@ -172,6 +211,7 @@ final class Feed {
                 return null;
             }
         }
+        gate.forget(version -> !version.isNewerThan(head));
         forEachFollower(follower -> follower.head(head));
         synchronized (this) {
             // The followers must receive the head first, because a commit that links to `delivered` is delivered

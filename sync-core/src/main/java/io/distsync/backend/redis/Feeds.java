@@ -305,7 +305,10 @@ final class Feeds implements Server.Listener {
                 && broadcaster.brings(feed.topic);
         if (!expectsBroadcast) {
             feed.onMessage(message, broadcaster == null);
-        } else if (feed.announce(message.head())) {
+            return;
+        }
+        feed.release(message.head());
+        if (feed.announce(message.head())) {
             awaitBroadcast(feed, message.head());
         }
     }
@@ -321,11 +324,30 @@ final class Feeds implements Server.Listener {
                 BROADCAST_WAIT);
     }
 
-    /** Delivers a commit from the broadcaster. */
-    void deliver(String topic, List<Change> commit) {
+    /**
+     * Delivers a commit from the broadcaster once Redis has announced it.
+     *
+     * @param unannounced receives a sample of the versions that were dropped without an announcement
+     */
+    void deliver(String topic, List<Change> commit, Consumer<Version> unannounced) {
         Feed feed = feeds.get(topic);
         if (feed != null) {
-            feed.deliver(commit);
+            feed.offer(commit, () -> watchGate(feed, unannounced));
+        }
+    }
+
+    private void watchGate(Feed feed, Consumer<Version> unannounced) {
+        if (feed.gate.isHolding() && feed.watchingGate.compareAndSet(false, true)) {
+            scheduler.schedule(
+                    () -> {
+                        Version dropped = feed.gate.dropOverdue();
+                        feed.watchingGate.set(false);
+                        watchGate(feed, unannounced);
+                        if (dropped != null) {
+                            unannounced.accept(dropped);
+                        }
+                    },
+                    BROADCAST_WAIT);
         }
     }
 

@@ -9,12 +9,12 @@ import io.distsync.backend.redis.internal.script.LogEntries;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Replies;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
+import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
-import io.lettuce.core.Range;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,13 +30,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The commits whose broadcast is not confirmed yet. Redis adds each commit to the outbox atomically, so the broadcast
  * survives a crash of the sender. Every node polls for overdue commits and passes them to its {@link Broadcaster}. A
- * duplicate broadcast is harmless.
+ * duplicate broadcast is harmless. If a log discards a commit that still waits, {@code unsent.lua} saves a copy.
  *
  * <p>This is the transactional outbox pattern (Chris Richardson, "Microservices Patterns", 2018, 3.3).
  */
@@ -58,28 +59,38 @@ public final class Outbox {
     private static final int COMMITS_PER_POLL = 128;
     private static final int COMMITS_PER_COMMAND = 512;
 
-    /** Logs keep only recent changes, so a larger outbox would refer to trimmed commits. */
-    private static final int CAPACITY = 100_000;
+    private static final byte[] POLL = {'p'};
+    private static final byte[] READ = {'r'};
+    private static final byte[] CONFIRM = {'c'};
 
     private static final Pattern COMMIT = Pattern.compile("[0-9]{1,19}-[0-9]{1,19} [A-Za-z0-9._:/-]{1,200}");
 
     private final Topology topology;
     private final Names names;
     private final Feeds feeds;
+    private final TopicScripts scripts;
     private final Broadcaster broadcaster;
     private final Scheduler scheduler;
 
     private final Queue<Confirmed> confirmed = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean flushing = new AtomicBoolean();
+    private final AtomicLong lost = new AtomicLong();
     private final AtomicLong missingCommits = new AtomicLong();
     private final Map<Integer, Long> waiting = new ConcurrentHashMap<>();
 
     private record Confirmed(int slot, String member) {}
 
-    Outbox(Topology topology, Names names, Feeds feeds, Broadcaster broadcaster, Scheduler scheduler) {
+    Outbox(
+            Topology topology,
+            Names names,
+            Feeds feeds,
+            TopicScripts scripts,
+            Broadcaster broadcaster,
+            Scheduler scheduler) {
         this.topology = topology;
         this.names = names;
         this.feeds = feeds;
+        this.scripts = scripts;
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
     }
@@ -88,14 +99,23 @@ public final class Outbox {
     private static byte[][] arguments(int limit) {
         long minAgeMillis =
                 OVERDUE_AFTER.toMillis() + ThreadLocalRandom.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
-        return new byte[][] {
-            ScriptArguments.ascii(minAgeMillis), ScriptArguments.ascii(limit), ScriptArguments.ascii(CAPACITY)
-        };
+        return new byte[][] {POLL, ScriptArguments.ascii(minAgeMillis), ScriptArguments.ascii(limit)};
     }
 
-    /** Delivers a complete broadcast commit to the subscriptions of this node. */
+    /** Delivers a complete broadcast commit to the subscriptions of this node, once Redis has announced it. */
     public void deliver(String topic, List<Change> commit) {
-        feeds.deliver(topic, commit);
+        feeds.deliver(topic, commit, version -> reportIfForeign(topic, version));
+    }
+
+    /** Asks the log, because a duplicate or a late commit of this store has no announcement either. */
+    private void reportIfForeign(String topic, Version version) {
+        scripts.history(topic, version, 1).whenComplete((after, failure) -> {
+            if (failure != null) {
+                log.debug("Failed to look up version {} of topic '{}'", version, topic, failure);
+            } else if (BroadcastGate.isForeign(version, after)) {
+                broadcaster.onForeign(topic, version);
+            }
+        });
     }
 
     /** Returns whether this node has a subscription to the topic. */
@@ -118,6 +138,15 @@ public final class Outbox {
         return waiting.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /**
+     * Returns the number of commits that left the outbox without a confirmed broadcast. Only one node counts each of them.
+     *
+     * @since 0.3.0
+     */
+    public long lost() {
+        return lost.get();
+    }
+
     private void removeLater(String topic, String id) {
         removeLater(names.slot(topic), id + " " + topic);
     }
@@ -127,15 +156,16 @@ public final class Outbox {
         flush();
     }
 
-    /** The commit was trimmed, or it never existed: a fast script may add an id to the outbox and then fall back. */
+    /** A node of an earlier release or in Redis mode has trimmed the log, or the log was deleted. */
     private void logMissingCommit(String topic, String id) {
+        lost.incrementAndGet();
         long count = missingCommits.incrementAndGet();
         if (LogEvent.shouldLogOccurrence(count)) {
             RedisLogEvent.OUTBOX_COMMIT_MISSING
                     .on(log)
                     .log(
                             "The log of topic '{}' lacks commit {}, so it is not broadcast ({} missing before). "
-                                    + "Subscriptions are not affected; if the commit was trimmed, other consumers miss it",
+                                    + "Subscriptions are not affected, but other consumers miss it",
                             topic,
                             id,
                             count - 1);
@@ -178,10 +208,8 @@ public final class Outbox {
     }
 
     private CompletableFuture<?> remove(int slot, List<byte[]> members) {
-        return topology.on(
-                        slot,
-                        server -> server.call(
-                                commands -> commands.zrem(names.outbox(slot), members.toArray(byte[][]::new))))
+        byte[][] arguments = Stream.concat(Stream.of(CONFIRM), members.stream()).toArray(byte[][]::new);
+        return topology.on(slot, server -> server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments))
                 .toCompletableFuture();
     }
 
@@ -191,10 +219,7 @@ public final class Outbox {
         if (server == null || !server.isConnected()) {
             return;
         }
-        server.run(
-                        Kind.OUTBOX,
-                        new byte[][] {names.outbox(slot)},
-                        arguments(broadcaster.isAble() ? COMMITS_PER_POLL : 0))
+        server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments(broadcaster.isAble() ? COMMITS_PER_POLL : 0))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
                         log.debug("Failed to poll the outbox", failure);
@@ -210,15 +235,16 @@ public final class Outbox {
 
     private void onPollReply(Server server, int slot, List<?> reply) {
         waiting.put(slot, Replies.number(reply, 0));
-        long lost = Replies.number(reply, 1);
-        if (lost > 0) {
+        long dropped = Replies.number(reply, 1);
+        if (dropped > 0) {
+            lost.addAndGet(dropped);
             RedisLogEvent.OUTBOX_OVERFLOWED
                     .on(log)
                     .log(
-                            "Dropped {} commits from the outbox, which exceeded its capacity of {}. Subscriptions read "
-                                    + "them from the log, but other consumers miss them",
-                            lost,
-                            CAPACITY);
+                            "Dropped {} commits from the outbox, which exceeded its limit of {} bytes. Subscriptions "
+                                    + "are not affected, but other consumers miss them",
+                            dropped,
+                            Scripts.OUTBOX_BYTES);
         }
         for (int i = 2; i < reply.size(); i++) {
             String member = new String(Replies.bytes(reply, i), StandardCharsets.ISO_8859_1);
@@ -235,12 +261,14 @@ public final class Outbox {
     }
 
     private void broadcast(Server server, String topic, String id) {
-        CompletionStage<List<Change>> read = server.call(
-                        commands -> commands.xrange(names.stream(topic), Range.create(id, id)))
-                .thenApply(entries -> entries.isEmpty()
-                        ? List.of()
-                        : LogEntries.commit(
-                                id, entries.get(0).getBody().values().iterator().next()));
+        byte[][] arguments = {READ, id.getBytes(StandardCharsets.US_ASCII), topic.getBytes(StandardCharsets.US_ASCII)};
+        CompletionStage<List<Change>> read = server.run(Kind.OUTBOX, names.outboxKeysWithLog(topic), arguments)
+                .thenApply(reply -> {
+                    if (Replies.number(reply, 0) > 0) {
+                        logMissingCommit(topic, id);
+                    }
+                    return reply.size() == 1 ? List.of() : LogEntries.commit(id, Replies.bytes(reply, 1));
+                });
         read.whenComplete((commit, failure) -> {
             if (failure != null && Failures.unwrap(failure) instanceof MalformedDataException) {
                 RedisLogEvent.OUTBOX_COMMIT_FOREIGN
@@ -256,10 +284,7 @@ public final class Outbox {
                                 topic,
                                 id,
                                 failure.toString());
-            } else if (commit.isEmpty()) {
-                logMissingCommit(topic, id);
-                removeLater(topic, id);
-            } else {
+            } else if (!commit.isEmpty()) {
                 broadcaster.broadcast(topic, commit);
             }
         });

@@ -18,6 +18,7 @@ import io.distsync.backend.redis.internal.connection.ConcurrencyLimit;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.DriverSettings;
 import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.backend.redis.internal.connection.IdentityRule;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.ServerCheck;
 import io.distsync.backend.redis.internal.connection.ServerClock;
@@ -29,6 +30,7 @@ import io.distsync.backend.redis.internal.connection.TopicRouter;
 import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Scripts;
+import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.backend.redis.internal.script.Versions;
 import io.distsync.backend.redis.internal.sentinel.SentinelTopology;
 import io.distsync.backend.support.AbstractSyncBackend;
@@ -114,8 +116,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     private RedisSyncBackend(Builder builder, Scheduler scheduler) {
         super(new BackendInfo("redis", true, builder.maxPayloadBytes, null, Map.of()), scheduler);
         this.scheduler = scheduler;
-        names = new Names(
-                builder.prefix, builder.cluster != null, builder.uri.getDatabase(), builder.broadcaster != null);
+        names = new Names(builder.prefix, builder.sharding(), builder.uri.getDatabase(), builder.broadcaster != null);
         maxPayloadBytes = builder.maxPayloadBytes;
         waitsForReplicas = builder.replicas > 0;
         RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
@@ -130,8 +131,9 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         scripts = new TopicScripts(router, names, turns);
         renewals = new LeaseRenewals(router, names);
         clock = new ServerClock(topology, names);
-        outbox =
-                builder.broadcaster == null ? null : new Outbox(topology, names, feeds, builder.broadcaster, scheduler);
+        outbox = builder.broadcaster == null
+                ? null
+                : new Outbox(topology, names, feeds, scripts, builder.broadcaster, scheduler);
         bypass = new BypassNotice(topology, names, scheduler);
         dueSlots = new DueSlots(topology, names, builder.sweep);
         admin = new RedisStoreAdmin(topology, router, names, dueSlots, maxPayloadBytes);
@@ -154,7 +156,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         boolean broadcast = builder.broadcaster != null;
         String channels = Names.channelPrefix(builder.prefix, builder.uri.getDatabase());
         Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.rewriteScripts);
-        ServerCheck check = new ServerCheck(builder.prefix, channels, clustered, broadcast, builder.replicas > 0);
+        ServerCheck check =
+                new ServerCheck(builder.prefix, channels, builder.sharding(), broadcast, builder.replicas > 0);
         CompletableFuture<Topology> topology = new CompletableFuture<>(); // complete before any server starts
         Function<RedisURI, Server> servers = uri -> {
             SessionFactory sessions = new SessionFactory(new Connector(driver, uri, check), texts, settings);
@@ -367,6 +370,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         private @Nullable Duration connectTimeout;
         private Duration sweep = Duration.ofMillis(500);
         private boolean sweeps = true;
+        private boolean sharded;
+        private boolean allowsUndetectedFailovers;
         private int replicas;
         private Duration replicaTimeout = Duration.ofMillis(500);
         private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
@@ -443,6 +448,31 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
             return this;
         }
 
+        /**
+         * Declares that the address leads to several shards, and that the keys of a script must share a slot. The backend
+         * then uses the keys and channels of a Redis Cluster, and rejects a server that is not sharded. Such an address hides
+         * its shards, so this option requires {@link #allowUndetectedFailovers()} and excludes {@link #waitForReplicas}. A
+         * builder for a cluster client ignores it.
+         *
+         * @since 0.3.0
+         */
+        public Builder sharded() {
+            sharded = true;
+            return this;
+        }
+
+        /**
+         * Accepts a server whose restarts and failovers the backend cannot detect, because it is {@link #sharded()} or its
+         * {@code INFO} lacks {@code master_replid}. If such a server loses writes, a lease can end before its holder expects
+         * it, a fencing token can repeat, and an evicted cache entry can return. Other servers are not affected.
+         *
+         * @since 0.3.0
+         */
+        public Builder allowUndetectedFailovers() {
+            allowsUndetectedFailovers = true;
+            return this;
+        }
+
         /** Disables sweeps and periodic head checks. Use it only for a short-lived backend that only reads. */
         public Builder withoutSweeps() {
             sweeps = false;
@@ -500,6 +530,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
 
         /** Creates the backend, which connects in the background. */
         public RedisSyncBackend build() {
+            checkSharding();
             if (replicas > 0 && replicaTimeout.compareTo(heartbeat) > 0) {
                 throw new IllegalArgumentException("replica timeout must be at most the heartbeat of "
                         + Text.of(heartbeat) + ", but is " + Text.of(replicaTimeout));
@@ -512,6 +543,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
          * any eviction policy. The store connects when the first cache opens.
          */
         public CacheStore buildCacheStore() {
+            checkSharding();
             RedisClient driver = DriverSettings.suitableClient(client, connectTimeout);
             ServerSettings settings = serverSettings(driver).forCachesOnly();
             Scheduler timers = Scheduler.givenOrThreaded(scheduler, "distsync-redis-caches");
@@ -534,6 +566,32 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
                     new RedisCacheStore(servers, new CacheNames(keyPrefix, database), settings, timers, clock, onClose);
         }
 
+        private Sharding sharding() {
+            if (cluster != null) {
+                return Sharding.CLUSTER;
+            }
+            return sharded ? Sharding.PROXY : Sharding.NONE;
+        }
+
+        private IdentityRule identityRule() {
+            if (sharding() == Sharding.PROXY) {
+                return IdentityRule.IGNORED;
+            }
+            return allowsUndetectedFailovers ? IdentityRule.OPTIONAL : IdentityRule.REQUIRED;
+        }
+
+        private void checkSharding() {
+            if (sharding() == Sharding.PROXY && !allowsUndetectedFailovers) {
+                throw new IllegalArgumentException(
+                        "sharded() requires allowUndetectedFailovers(), because one address hides the failovers of its shards");
+            }
+            if (sharding() == Sharding.PROXY && replicas > 0) {
+                throw new IllegalArgumentException(
+                        "number of replicas (sync.redis.replicas) must be 0 for a sharded address,"
+                                + " where WAIT may ask the wrong shard, but is " + replicas);
+            }
+        }
+
         private ServerSettings serverSettings(RedisClient driver) {
             Duration socket = driver.getOptions().getSocketOptions().getConnectTimeout();
             return new ServerSettings(
@@ -541,7 +599,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
                     socket.plus(DriverSettings.HANDSHAKE_TIMEOUT),
                     replicas,
                     replicaTimeout,
-                    cluster != null,
+                    sharding().hasSlots(),
+                    identityRule(),
                     true);
         }
 

@@ -14,9 +14,10 @@ import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.AdminReplies;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScanCursor;
-import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.version.Limits;
+import io.lettuce.core.KeyScanArgs;
 import io.lettuce.core.KeyValue;
+import io.lettuce.core.ScanArgs;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +41,6 @@ final class TopicScan {
 
     private static final int MAX_STEPS_PER_PAGE = 64;
 
-    private static final byte[][] NO_KEYS = {};
     private static final byte[] HEAD = ascii("head");
     private static final byte[] INFO = ascii("info");
 
@@ -111,14 +111,22 @@ final class TopicScan {
                     : step(cursor).thenCompose(this::from);
         }
 
+        /** Sends SCAN as a plain command. In a script, it would cover only one of the shards behind a proxy. */
         private CompletionStage<ScanCursor> step(ScanCursor cursor) {
             Server server = primaries.servers().get(cursor.primary());
-            byte[][] arguments = {ascii(cursor.position()), ascii(keysPerStep), pattern};
-            return server.run(Kind.SCAN, NO_KEYS, arguments)
-                    .thenApply(AdminReplies::scanStep)
-                    .thenCompose(step -> Stages.all(topics(step.found()), topic -> readState(server, topic))
-                            .thenAccept(this::add)
-                            .thenApply(added -> cursor.advance(step.next())));
+            ScanArgs states = KeyScanArgs.Builder.type("hash").match(pattern).limit(keysPerStep);
+            return server.onSession(session -> {
+                String incarnation = session.info().incarnation();
+                return session.commands()
+                        .scan(io.lettuce.core.ScanCursor.of(cursor.argumentFor(incarnation)), states)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                Failures.isPermissionDenied(failure)
+                                        ? AdminReplies.denied("SCAN", Failures.reason(failure))
+                                        : failure))
+                        .thenCompose(step -> Stages.all(topics(step.getKeys()), topic -> readState(server, topic))
+                                .thenAccept(this::add)
+                                .thenApply(added -> cursor.advance(incarnation, step.getCursor())));
+            });
         }
 
         private void add(List<State> states) {
@@ -134,9 +142,9 @@ final class TopicScan {
         }
     }
 
-    private List<String> topics(List<?> stateKeys) {
+    private List<String> topics(List<byte[]> stateKeys) {
         return stateKeys.stream()
-                .map(key -> names.topicOfState((byte[]) key))
+                .map(names::topicOfState)
                 .filter(Limits::isTopic)
                 .toList();
     }

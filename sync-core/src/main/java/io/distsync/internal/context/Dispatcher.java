@@ -1,5 +1,6 @@
 package io.distsync.internal.context;
 
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
@@ -160,7 +161,8 @@ public final class Dispatcher implements Executor {
             return;
         }
         try {
-            if (!pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!ShutdownDeadline.await(
+                    grace.toNanos(), () -> true, nanos -> pool.awaitTermination(nanos, TimeUnit.NANOSECONDS))) {
                 long dropped = pool.shutdownNow().stream().filter(this::drop).count();
                 LogEvent.LISTENERS_INTERRUPTED
                         .on(log)

@@ -35,6 +35,7 @@ public final class Disagreements {
         JOB,
         CACHE,
         MODE,
+        BROADCAST,
         RESTORE
     }
 

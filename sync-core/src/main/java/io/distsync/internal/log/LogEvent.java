@@ -107,6 +107,14 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.listener.not_called",
             Level.WARN,
             "a `@SyncListener` method cannot receive changes; the line gives the remedy"),
+    READINESS_AWAITED(
+            "sync.readiness.awaited",
+            Level.WARN,
+            "scheduled runs and projection switches have waited ten seconds for the application's runners"),
+    READINESS_TIMED_OUT(
+            "sync.readiness.timed_out",
+            Level.WARN,
+            "scheduled runs and projection switches start although a runner has not returned"),
     STATE_LISTENER_ON_MAP(
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
@@ -167,7 +175,13 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.config.rebound",
             Level.WARN,
             "Spring Cloud changed a mutable properties bean that other threads may be reading; logged once per bean"),
+    CONFIG_RESTART_REQUIRED(
+            "sync.config.restart_required", Level.WARN, "annotations keep earlier values until the node restarts"),
     CONFIG_NOT_LIVE("sync.config.not_live", Level.WARN, "a `LiveProperties` cannot follow its bean"),
+    RESULT_NOT_AWAITED(
+            "sync.result.not_awaited",
+            Level.WARN,
+            "a function under a lock, a permit or a balancer returned work that cannot be awaited"),
     PROJECTION_FAILED(
             "sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
     PROJECTION_EVENT_OMITTED(
@@ -176,6 +190,14 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.projection.retrying",
             Level.WARN,
             "a projection retries after an outage, a failed event or a failed deletion of old rows"),
+    PROJECTION_NOT_STARTED(
+            "sync.projection.not_started",
+            Level.WARN,
+            "a projection or an event handler was not started within two minutes of its definition"),
+    PROJECTION_ROLLING_BACK(
+            "sync.projection.rolling_back",
+            Level.WARN,
+            "an older version rebuilds a projection, because no node of the newer version remains"),
     PROJECTION_REBUILT(
             "sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
     DEPLOYMENT_DISAGREES(
@@ -245,6 +267,14 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.missed",
             Level.WARN,
             "due times that are more than a minute old exceed the catch-up of their job"),
+    JOBS_LATE(
+            "sync.jobs.late",
+            Level.WARN,
+            "an attempt starts more than a minute late, for example to make up a due time"),
+    JOBS_PAUSE_RESTORED(
+            "sync.jobs.pause_restored",
+            Level.WARN,
+            "the store lost the pause of a job, and this node has stored it again"),
     JOBS_CLOCK_SKEWED(
             "sync.jobs.clock_skewed",
             Level.ERROR,

@@ -31,7 +31,7 @@ public final class NodeEntry implements AutoCloseable {
 
     /* Threads. One thread of its own makes the blocking calls. The monitor orders them with close(). */
 
-    static final String TOPIC = "sync.nodes";
+    public static final String TOPIC = "sync.nodes";
 
     private static final Logger log = LoggerFactory.getLogger(NodeEntry.class);
     private static final TopicOptions OPTIONS =

@@ -2,6 +2,7 @@ package io.distsync.internal.read;
 
 import io.distsync.backend.Subscription;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.context.Dispatcher;
 import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
@@ -99,7 +100,8 @@ abstract class SerialTask implements Subscription {
     public void close() {
         closed = true;
         try {
-            if (running.tryLock(closeTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (ShutdownDeadline.await(
+                    closeTimeout.toNanos(), () -> true, nanos -> running.tryLock(nanos, TimeUnit.NANOSECONDS))) {
                 running.unlock();
             } else {
                 LogEvent.LISTENER_OUTLASTED_CLOSE

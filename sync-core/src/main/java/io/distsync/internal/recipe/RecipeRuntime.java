@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,13 @@ public record RecipeRuntime(
 
     /** Waits at most the shutdown grace for the end of running callbacks, and logs a warning if they outlast it. */
     public void awaitCallbacks(CompletableFuture<?> returned) {
+        awaitCallbacks(returned, () -> true);
+    }
+
+    /** Waits like {@link #awaitCallbacks(CompletableFuture)} for a future that also needs the store. */
+    public void awaitCallbacks(CompletableFuture<?> returned, BooleanSupplier working) {
         Duration grace = service.shutdownGrace();
-        if (!CloseAwaiter.await(returned, grace)) {
+        if (!CloseAwaiter.awaitHandOver(returned, grace, working) && working.getAsBoolean()) {
             onSlowCallback.accept(grace);
         }
     }
@@ -59,11 +65,15 @@ public record RecipeRuntime(
     /**
      * Waits for running callbacks and for the write that then hands their work over to another node. The limit is the
      * shutdown grace, but at least {@link CloseAwaiter#STORE_TIMEOUT}, so that a short grace does not prevent the write.
+     *
+     * @param working whether a callback is still running
      */
-    public void awaitHandOver(CompletableFuture<?> handedOver) {
+    public void awaitHandOver(CompletableFuture<?> handedOver, BooleanSupplier working) {
         Duration grace = service.shutdownGrace();
-        CloseAwaiter.await(
-                handedOver, grace.compareTo(CloseAwaiter.STORE_TIMEOUT) > 0 ? grace : CloseAwaiter.STORE_TIMEOUT);
+        CloseAwaiter.awaitHandOver(
+                handedOver,
+                grace.compareTo(CloseAwaiter.STORE_TIMEOUT) > 0 ? grace : CloseAwaiter.STORE_TIMEOUT,
+                working);
     }
 
     /** Stops the renewals, the timers and the idle threads. Does not wait, and leaves a given scheduler open. */

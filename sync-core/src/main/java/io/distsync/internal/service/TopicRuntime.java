@@ -2,7 +2,9 @@ package io.distsync.internal.service;
 
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
@@ -95,5 +97,15 @@ public final class TopicRuntime<T> implements TopicViews.Owner {
     public void close() {
         calls.close();
         views.close();
+    }
+
+    /** Waits for pending writes. A shutdown waits out an outage for those of the application, but not for a recipe's own. */
+    public void awaitWrites(long deadlineNanos) {
+        TimeSource time = context.time();
+        ShutdownDeadline.await(
+                deadlineNanos - time.nanos(),
+                () -> !TopicOwner.Trait.UNTRACED.appliesTo(topic().name()) && !ShutdownDeadline.isOverdue(),
+                nanos -> calls.awaitIdle(time.nanos() + nanos)
+                        || Thread.currentThread().isInterrupted());
     }
 }

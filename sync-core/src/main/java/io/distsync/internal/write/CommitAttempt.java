@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commits one batch of operations: reads missing entries, sends the commit, retries, and completes the operations. {@link
- * CommitState} decides what each reply and each failure means.
+ * CommitState} decides what each reply and each failure means. The class exceeds 400 lines because all steps share the batch.
  *
  * @param <T> the type of the topic's values
  */
@@ -180,8 +180,7 @@ final class CommitAttempt<T> {
         Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
-            lock.requeue(batch.subList(fitting, batch.size()));
-            batch = List.copyOf(batch.subList(0, fitting));
+            keepFirst(fitting);
         }
         draft = planned;
         return planner.commitOf(planned, keepsTurn);
@@ -309,6 +308,10 @@ final class CommitAttempt<T> {
         } else if (state == CommitState.REJECTED && batch.size() > 1 && Batches.isAdditions(batch)) {
             AddOperation.separate(batch);
             lock.requeue(batch);
+        } else if (before == CommitState.IN_FLIGHT && batch.size() > 1 && failure instanceof IllegalArgumentException) {
+            state = CommitState.UNSENT; // Halving the batch isolates the value that the backend refuses.
+            prepareRetry();
+            keepFirst(batch.size() / 2);
         } else if (state == CommitState.REJECTED) {
             failAll(failure);
         } else if (before == CommitState.UNCERTAIN) {
@@ -373,6 +376,11 @@ final class CommitAttempt<T> {
     private @Nullable CommitOperation<T> explicitCommit() {
         WriteOperation<T, ?> first = batch.get(0);
         return first instanceof CommitOperation ? (CommitOperation<T>) first : null;
+    }
+
+    private void keepFirst(int count) {
+        lock.requeue(batch.subList(count, batch.size()));
+        batch = List.copyOf(batch.subList(0, count));
     }
 
     private boolean allDone() {

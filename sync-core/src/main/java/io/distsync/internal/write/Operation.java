@@ -62,6 +62,9 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     /** The parked Thread or the OutcomeFuture. */
     private volatile @Nullable Object wakeTarget;
 
+    /** Whether the deadline has passed, and the operation waits only for the reply to its commit. */
+    private volatile boolean overdue;
+
     // The caller writes these fields before another thread can see the operation.
     private boolean blocking;
     private boolean confined;
@@ -149,7 +152,11 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         wakeTarget = Thread.currentThread();
         try {
             if (!caller.awaitUntil(this::isDone, client.context().time(), deadlineNanos())) {
-                expire();
+                long overtime = startOvertime();
+                if (overtime == 0
+                        || !caller.awaitUntil(this::isDone, client.context().time(), deadlineNanos() + overtime)) {
+                    expire();
+                }
             }
         } catch (InterruptedException e) {
             cancel(
@@ -158,6 +165,15 @@ abstract class Operation<T, R> implements CombiningLock.Request {
             Thread.currentThread().interrupt();
         }
         wakeTarget = null;
+    }
+
+    /** Returns the nanoseconds for which a sent operation outlasts its deadline, because its commit may be waiting for a lock. */
+    private long startOvertime() {
+        if (overdue) {
+            return 0;
+        }
+        overdue = true; // before the read of the state, so that markUnsent() cannot miss it
+        return STATE.getVolatile(this) == SENT ? client.lockWait().toNanos() : 0;
     }
 
     final void setDeadline(long nanos) {
@@ -238,7 +254,10 @@ abstract class Operation<T, R> implements CombiningLock.Request {
 
     /** Records that the sent commit can never be applied. */
     final void markUnsent() {
-        transition(SENT, UNSENT);
+        if (transition(SENT, UNSENT) && overdue) {
+            expire();
+            wakeCaller();
+        }
     }
 
     final void succeed(R result) {
@@ -344,6 +363,11 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         }
 
         private void onTimeout() {
+            long overtime = startOvertime();
+            if (overtime > 0) {
+                expireAfter(overtime);
+                return;
+            }
             expire();
             wakeCaller();
         }

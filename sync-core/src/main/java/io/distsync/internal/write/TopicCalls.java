@@ -243,9 +243,9 @@ public final class TopicCalls<T> {
         client.rejectNewOperations();
     }
 
-    /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
-    public void awaitIdle(long deadlineNanos) {
-        pipeline.awaitIdle(deadlineNanos);
+    /** Waits until no write is pending, the deadline passes or the thread is interrupted. Returns true if none is. */
+    public boolean awaitIdle(long deadlineNanos) {
+        return pipeline.awaitIdle(deadlineNanos);
     }
 
     /** Fails the pending writes: unsent writes as not applied, sent writes as outcome unknown. */

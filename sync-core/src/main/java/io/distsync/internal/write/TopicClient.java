@@ -205,4 +205,10 @@ final class TopicClient<T> {
     boolean isAborted() {
         return aborted;
     }
+
+    /** Returns the time within which the store answers a commit that waits for a lock, or zero if no commit waits. */
+    Duration lockWait() {
+        return Duration.ofMillis(
+                Long.parseLong(context.backend().info().details().getOrDefault(BackendInfo.LOCK_WAIT_MILLIS, "0")));
+    }
 }

@@ -183,16 +183,17 @@ final class UpdatePipeline<T> {
         return lock.queueLength() + turns.waitingCount() + Math.max(inAttempt, lock.isLocked() ? 1 : 0);
     }
 
-    /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
-    void awaitIdle(long deadlineNanos) {
+    /** Waits until no write is pending, the deadline passes or the thread is interrupted. Returns true if none is. */
+    boolean awaitIdle(long deadlineNanos) {
         // A write moves between the combiner and its turn, so the lock is read before and after the count.
         while (lock.isLocked() || lock.hasQueued() || turns.waitingCount() > 0 || lock.isLocked()) {
             long remainingNanos = deadlineNanos - client.context().time().nanos();
             if (remainingNanos <= 0 || Thread.currentThread().isInterrupted()) {
-                return;
+                return false;
             }
             LockSupport.parkNanos(this, Math.min(remainingNanos, IDLE_POLL_NANOS));
         }
+        return true;
     }
 
     /** Fails the pending writes: unsent writes as not applied, sent writes as outcome unknown. */

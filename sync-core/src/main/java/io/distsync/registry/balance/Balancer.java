@@ -1,11 +1,14 @@
 package io.distsync.registry.balance;
 
+import io.distsync.internal.recipe.CallResults;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.balance.OutlierDetector.Ejected;
 import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +96,7 @@ public final class Balancer {
 
     /**
      * Runs a call on this thread, counts it as a job, and records its outcome (see {@link
-     * OutlierOptions#withFailures}). The balancer does not retry.
+     * OutlierOptions#withFailures}). A call that returns a {@link CompletionStage} ends with that stage. The balancer does not retry.
      *
      * @throws NoInstanceException if no instance is available; the call did not run
      * @throws E if the call throws
@@ -112,17 +115,27 @@ public final class Balancer {
         Attempt attempt = begun.orElseThrow(() -> new NoInstanceException("no instance takes calls"));
         try {
             T result = call.to(attempt.instance());
-            attempt.succeeded();
-            return result;
-        } catch (Throwable e) {
-            if (isFailure(e)) {
-                attempt.failed();
+            if (CallResults.isStage(result, "Balancer.call") && result instanceof CompletionStage<?> stage) {
+                stage.whenComplete((value, failure) -> end(
+                        attempt,
+                        failure instanceof CompletionException && failure.getCause() != null
+                                ? failure.getCause()
+                                : failure));
             } else {
                 attempt.succeeded();
             }
+            return result;
+        } catch (Throwable e) {
+            end(attempt, e);
             throw e;
-        } finally {
-            attempt.close();
+        }
+    }
+
+    private void end(Attempt attempt, @Nullable Throwable thrown) {
+        if (thrown != null && isFailure(thrown)) {
+            attempt.failed();
+        } else {
+            attempt.succeeded();
         }
     }
 

@@ -90,7 +90,7 @@ class EventHandlerFaultsTest {
                 SyncElections elections = SyncElections.using(electing);
                 EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES)) {
             book(store, 1);
-            EventHandler handler = store.handler(
+            EventHandler handler = store.blockingHandler(
                             "mail",
                             EventHandlerOptions.fromNow(),
                             (event, token) -> handled.add(event.data().amount()))

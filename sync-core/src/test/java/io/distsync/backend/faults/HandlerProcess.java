@@ -24,7 +24,7 @@ final class HandlerProcess {
                 .defaults(CandidateOptions.defaults().withLease(Duration.ofSeconds(3)))
                 .build();
         EventStore.open(service, "accounts", Accounts.TYPES)
-                .handler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {
+                .blockingHandler("mail", EventHandlerOptions.fromBeginning(), (event, token) -> {
                     Processes.report("HANDLED", event.number(), token);
                     if (event.number() == hangsAt) {
                         new CountDownLatch(1).await();

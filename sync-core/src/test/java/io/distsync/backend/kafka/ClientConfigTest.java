@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.version.Limits;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +35,6 @@ class ClientConfigTest {
             Map.entry("reconnect.backoff.max.ms", "600000"),
             // the producer
             Map.entry("acks", "0"),
-            Map.entry("enable.idempotence", "false"),
             Map.entry("max.in.flight.requests.per.connection", "100"),
             Map.entry("max.block.ms", "60000"),
             Map.entry("metadata.max.idle.ms", "5000"),
@@ -144,10 +145,43 @@ class ClientConfigTest {
                 .hasMessage("maxPayloadBytes must be at most 2147467263 with Kafka, but is 2147483647");
     }
 
+    @Test
+    void idempotenceCanBeTurnedOffWithoutLosingTheOrder() {
+        Map<String, Object> off = Map.of("enable.idempotence", "false");
+        for (ClientConfig config : List.of(config(off, MEGABYTE), overridden(off))) {
+            assertThat(values(producer(config)))
+                    .containsEntry("enable.idempotence", false)
+                    .containsEntry("max.in.flight.requests.per.connection", 1);
+        }
+    }
+
+    @Test
+    void overridesWinOverTheApplicationAndTheBackend() {
+        Map<String, Object> overrides =
+                Map.of("bootstrap.servers", "127.0.0.1:2", "request.timeout.ms", "60000", "linger.ms", "5");
+        ClientConfig config = overridden(overrides);
+
+        assertThat(List.of(config.adminConfig(), config.producerConfig(), config.consumerConfig()))
+                .allSatisfy(client -> assertThat(client).containsAllEntriesOf(overrides));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acks", "max.block.ms", "transactional.id", "group.id", "max.request.size"})
+    void overrideThatBreaksAGuaranteeIsRejected(String name) {
+        assertThatThrownBy(() -> overridden(Map.of(name, "1")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("value 1 for configuration " + name);
+    }
+
+    private static ClientConfig overridden(Map<String, Object> overrides) {
+        Map<String, Object> given = Map.of("bootstrap.servers", "127.0.0.1:1");
+        return new ClientConfig(given, given, given, overrides, MEGABYTE);
+    }
+
     private static ClientConfig config(Map<String, Object> settings, int maxPayloadBytes) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put("bootstrap.servers", "127.0.0.1:1");
-        return new ClientConfig(all, all, all, maxPayloadBytes);
+        return new ClientConfig(all, all, all, Map.of(), maxPayloadBytes);
     }
 
     private static AdminClientConfig admin(ClientConfig config) {

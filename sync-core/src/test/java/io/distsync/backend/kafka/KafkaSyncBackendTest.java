@@ -260,7 +260,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                     target -> {});
             targets.start();
             targets.firstInspection().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            Publisher publisher = new Publisher(producer, targets, redisOnly.outbox(), time);
+            Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
             sendAndFail(publisher, producer, 1);

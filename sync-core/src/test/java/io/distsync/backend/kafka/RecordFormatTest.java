@@ -66,7 +66,7 @@ class RecordFormatTest {
     @Test
     void partitionMatchesKafkasPartitioner() {
         for (int i = 0; i < 1_000; i++) {
-            byte[] key = RecordFormat.key("topic-" + i);
+            byte[] key = RecordFormat.key("t".repeat(i % 9) + i);
             assertThat(RecordFormat.partition(key, 7)).isEqualTo(BuiltInPartitioner.partitionForKey(key, 7));
         }
     }

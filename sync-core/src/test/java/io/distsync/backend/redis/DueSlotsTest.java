@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Sharding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +18,8 @@ class DueSlotsTest {
 
     private static final int SLOT = 7;
 
-    private final DueSlots slots = new DueSlots(new NoServers(), new Names("", true, 0, false), Duration.ofMillis(500));
+    private final DueSlots slots =
+            new DueSlots(new NoServers(), new Names("", Sharding.CLUSTER, 0, false), Duration.ofMillis(500));
 
     @Test
     void slotIsSelectedInTheRoundOfItsDueTime() {
@@ -48,7 +50,7 @@ class DueSlotsTest {
 
     @Test
     void standaloneSlotIsSelectedInEveryRound() {
-        Names names = new Names("", false, 0, false);
+        Names names = new Names("", Sharding.NONE, 0, false);
         DueSlots only = new DueSlots(new NoServers(), names, Duration.ofMillis(500));
 
         assertThat(only.nextRound()).containsExactly(names.slot("any"));

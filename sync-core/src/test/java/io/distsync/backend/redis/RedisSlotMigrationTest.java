@@ -22,6 +22,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.redis.internal.script.Names;
+import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -223,7 +224,7 @@ class RedisSlotMigrationTest {
     }
 
     private String floor() {
-        return new String(new Names("", true, 0, false).keys(topic)[7], StandardCharsets.US_ASCII);
+        return new String(new Names("", Sharding.CLUSTER, 0, false).keys(topic)[7], StandardCharsets.US_ASCII);
     }
 
     private Commit commit(List<Check> checks, List<Mutation> mutations, Selection selection) {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -71,6 +72,20 @@ class BalancerTest {
             thread.join(20_000);
         }
         assertThat(failure).hasNullValue();
+    }
+
+    @Test
+    void callEndsWithItsFuture() {
+        Balancer strict = balancer(
+                OutlierOptions.defaults().withConsecutiveFailures(1).withFailures(IOException.class::isInstance));
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        CompletableFuture<String> result = strict.call(instance -> reply.thenApply(String::trim));
+        assertThat(strict.ejections()).isEmpty();
+
+        reply.completeExceptionally(new IOException("reset"));
+
+        assertThat(result).isCompletedExceptionally();
+        assertThat(strict.ejections()).hasSize(1);
     }
 
     private static List<ServiceInstance> generation(long number) {

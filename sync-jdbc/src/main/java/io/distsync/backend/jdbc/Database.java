@@ -10,9 +10,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +43,11 @@ final class Database {
     private final JdbcSettings settings;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
 
+    /** The connections that lead to {@link #server}. The monitor of this set guards the change to another server. */
+    private final Set<Connection> onServer = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable Dialect dialect;
+    private volatile String server = "";
     private volatile int layout;
     private volatile boolean closed;
 
@@ -61,6 +67,11 @@ final class Database {
         return layout;
     }
 
+    /** Returns the {@linkplain Dialect#identify identity} that the latest connection has found. */
+    String server() {
+        return server;
+    }
+
     void setLayout(int found) {
         layout = found;
     }
@@ -76,6 +87,11 @@ final class Database {
      * @throws NotAppliedException if the database is unreachable or unsuitable
      */
     Session connect(Duration timeout) {
+        // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
+        return connect(timeout, settings::boundTo);
+    }
+
+    private Session connect(Duration timeout, Function<String, JdbcSettings> forKnownSchema) {
         Connection connection = null;
         try {
             connection = dataSource.getConnection();
@@ -86,8 +102,8 @@ final class Database {
             connection.setAutoCommit(true);
             Dialect known = dialect;
             setTimeout(connection, known == null ? SETUP_TIMEOUT : timeout);
-            // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
-            Dialect opened = Dialect.open(connection, known == null ? settings : settings.boundTo(known.schema()));
+            Dialect opened = Dialect.open(connection, known == null ? settings : forKnownSchema.apply(known.schema()));
+            moveTo(opened.identify(connection), connection).forEach(this::abort);
             setTimeout(connection, timeout);
             layout = opened.layout();
             dialect = opened;
@@ -106,6 +122,20 @@ final class Database {
             throw e instanceof SyncException
                     ? e
                     : new BackendUnavailableException("cannot connect to the database: " + e, e);
+        }
+    }
+
+    void recreateSchema() {
+        release(connect(SETUP_TIMEOUT, settings::withSchema).connection());
+    }
+
+    /** Returns the connections to another server, on which the node would watch other heads than those that it writes. */
+    private List<Connection> moveTo(String identity, Connection connection) {
+        synchronized (onServer) {
+            List<Connection> former = identity.equals(server) ? List.of() : List.copyOf(onServer);
+            server = identity;
+            onServer.add(connection);
+            return former;
         }
     }
 
@@ -133,6 +163,7 @@ final class Database {
     /** Closes a connection that {@link #connect} has opened. */
     void release(@Nullable Connection connection) {
         if (connection != null && open.remove(connection)) {
+            onServer.remove(connection);
             try {
                 connection.close();
             } catch (SQLException e) {

@@ -31,13 +31,15 @@ interface Dialect {
      * @param joined whether the call runs in a transaction of the application
      * @param timeout in a joined transaction, the time for which the client may stay idle while it holds a lock;
      *     otherwise the time to wait for a lock
+     * @param explicit whether the timeout of a joined transaction replaces any limit that its session has
      * @param awaitedTopics the topics whose present places go first, for at most a second; needs layout 2
      * @param awaitedKeys the keys whose places count, or an empty list for all keys
      */
-    record Locking(boolean joined, Duration timeout, List<String> awaitedTopics, List<String> awaitedKeys) {
+    record Locking(
+            boolean joined, Duration timeout, boolean explicit, List<String> awaitedTopics, List<String> awaitedKeys) {
 
         static Locking waitingFor(Duration timeout) {
-            return new Locking(false, timeout, List.of(), List.of());
+            return new Locking(false, timeout, false, List.of(), List.of());
         }
     }
 

@@ -1,9 +1,11 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.jdbc.ConnectionPool.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -26,10 +28,15 @@ final class HeadWriter {
     /** After this time, the caller learns that the call was not applied. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
+    /** Covers all waits of one call, and the pause before its caller repeats it. */
+    private static final Duration REPLY_WITHIN = LONG_WAIT.multipliedBy(3);
+
     private final Lanes lanes = new Lanes();
     private final AtomicInteger lockedTopics = new AtomicInteger();
     private final Database database;
     private final Workers workers;
+
+    private volatile long lastLockedNanos = System.nanoTime() - REPLY_WITHIN.toNanos();
 
     HeadWriter(Database database, Workers workers) {
         this.database = database;
@@ -49,8 +56,19 @@ final class HeadWriter {
 
     private <R> CompletableFuture<R> awaitLock(Function<Kind, CompletableFuture<R>> attempt) {
         lockedTopics.incrementAndGet();
-        return repeatUntil(System.nanoTime() + LONG_WAIT.toNanos(), attempt)
-                .whenComplete((result, failure) -> lockedTopics.decrementAndGet());
+        return repeatUntil(System.nanoTime() + LONG_WAIT.toNanos(), attempt).whenComplete((result, failure) -> {
+            if (failure != null && isLocked(Lanes.cause(failure))) {
+                lastLockedNanos = System.nanoTime();
+            }
+            lockedTopics.decrementAndGet();
+        });
+    }
+
+    /** Reports whether calls are waiting for locks. */
+    Map<String, String> details() {
+        return lockedTopics.get() > 0 || System.nanoTime() - lastLockedNanos < REPLY_WITHIN.toNanos()
+                ? Map.of(BackendInfo.LOCK_WAIT_MILLIS, String.valueOf(REPLY_WITHIN.toMillis()))
+                : Map.of();
     }
 
     private <R> CompletableFuture<R> repeatUntil(long endNanos, Function<Kind, CompletableFuture<R>> attempt) {

@@ -13,13 +13,18 @@ record JdbcSettings(
         Duration heartbeat,
         Duration sweep,
         boolean sweeps,
-        Duration transactionIdleTimeout,
+        @Nullable Duration explicitIdleTimeout,
         int maxPayloadBytes) {
 
     /** Neither a prefix nor a topic name can contain this character. */
     private static final char SEPARATOR = '|';
 
     private static final int DEFAULT_CONCURRENT_CALLS = 4;
+    private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    Duration transactionIdleTimeout() {
+        return explicitIdleTimeout == null ? DEFAULT_IDLE_TIMEOUT : explicitIdleTimeout;
+    }
 
     /** Returns the maximum number of reads and commits that run at the same time. */
     int concurrentCalls() {
@@ -38,16 +43,24 @@ record JdbcSettings(
 
     /** Returns the settings for a schema that must already exist. */
     JdbcSettings boundTo(String existing) {
+        return with(existing, false);
+    }
+
+    JdbcSettings withSchema(String name) {
+        return with(name, createSchema);
+    }
+
+    private JdbcSettings with(String name, boolean create) {
         return new JdbcSettings(
                 prefix,
-                existing,
-                false,
+                name,
+                create,
                 connections,
                 timeout,
                 heartbeat,
                 sweep,
                 sweeps,
-                transactionIdleTimeout,
+                explicitIdleTimeout,
                 maxPayloadBytes);
     }
 

@@ -87,7 +87,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.renewer = new Renewer(settings, workers);
         this.writer = new HeadWriter(database, workers);
         this.backgroundReads = new BackgroundReads(settings.concurrentCalls());
-        this.joinable = new JoinableConnections(workers);
+        this.joinable = new JoinableConnections(database, workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
         Sweeper sweeper = new Sweeper(workers, announcer, outbox, settings.secondLook(), this::expireAndRead);
@@ -111,7 +111,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
      *
      * @throws JdbcSetupException if the database or its schema is unsuitable
      * @throws RejectedException if the server rejects the credentials or does not have the database
-     * @throws BackendUnavailableException if the server is unreachable or is a standby
+     * @throws BackendUnavailableException if the server is unreachable or read-only
      */
     public void connect() {
         try {
@@ -122,6 +122,18 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                 monitor.start();
             }
         }
+    }
+
+    /**
+     * Creates the tables again after they were dropped on purpose, for example between tests. A running backend never does
+     * that by itself, because a dump may be on its way in. Existing tables stay as they are.
+     *
+     * @throws JdbcSetupException if the tables are missing and the backend may not create them
+     * @since 0.3.0
+     */
+    public void recreateSchema() {
+        database.recreateSchema();
+        pool.discardConnections();
     }
 
     /**
@@ -167,6 +179,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     public BackendInfo info() {
         Map<String, String> details = new HashMap<>(monitor.details());
         details.putAll(migration.details());
+        details.putAll(writer.details());
         details.put(BackendInfo.EVENT_CAPACITY, BackendInfo.UNLIMITED);
         return new BackendInfo("jdbc", true, settings.maxPayloadBytes(), monitor.unreachableSince(), details);
     }
@@ -315,7 +328,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         private Duration sweep = Duration.ofMillis(500);
         private boolean sweeps = true;
         private boolean deferred;
-        private Duration transactionIdleTimeout = Duration.ofSeconds(10);
+        private @Nullable Duration transactionIdleTimeout;
         private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
 
         private Builder(DataSource dataSource) {
@@ -417,8 +430,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         /**
          * Sets how long a {@linkplain JdbcSyncBackend#join joined} transaction may stay idle, or leave a reply unread, once it
          * has locked a topic or a fence. The server then ends its session, so that a paused process cannot block other
-         * writers. The range is 100 ms to 1 hour, and the default is 10 s. The server's {@code
-         * idle_in_transaction_session_timeout} and {@code tcp_user_timeout} take precedence.
+         * writers. The range is 100 ms to 1 hour. The default is the {@code idle_in_transaction_session_timeout} of the
+         * session, role or database, or a server-wide one below 5 minutes, or else 10 s. For unread replies, the server's
+         * {@code tcp_user_timeout} takes precedence.
          */
         public Builder transactionIdleTimeout(Duration value) {
             transactionIdleTimeout =

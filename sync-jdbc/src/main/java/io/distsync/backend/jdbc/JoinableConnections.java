@@ -3,21 +3,28 @@ package io.distsync.backend.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
-import java.util.Set;
+import java.util.Map;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a connection of the application is in a transaction on the database of the store. Another database may have the
- * same tables, so its commits would succeed and never reach a reader. Each physical connection is compared once. Thread-safe.
+ * same tables, so its commits would succeed and never reach a reader. Each physical connection is compared once
+ * with each server of the store. Thread-safe.
  */
 final class JoinableConnections {
 
-    private final Workers workers;
-    private final Set<Object> compared = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-    private volatile @Nullable String storeIdentity;
+    /** The identity of the store, which holds until the backend connects to another server. */
+    private record Known(String server, String identity) {}
 
-    JoinableConnections(Workers workers) {
+    private final Database database;
+    private final Workers workers;
+    private final Map<Object, String> comparedWith = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private volatile @Nullable Known store;
+
+    JoinableConnections(Database database, Workers workers) {
+        this.database = database;
         this.workers = workers;
     }
 
@@ -30,12 +37,14 @@ final class JoinableConnections {
             if (connection.isReadOnly()) {
                 throw new IllegalStateException("the connection is read-only");
             }
+            String server = database.server();
             Object physical = dialect.physical(connection);
-            if (physical == null || !(compared.contains(physical) || isStore(dialect.identify(connection)))) {
+            if (physical == null
+                    || !(server.equals(comparedWith.get(physical)) || isStore(dialect.identify(connection)))) {
                 throw new IllegalStateException(
                         "the connection leads to another database or server than the connections of the store");
             }
-            compared.add(physical);
+            comparedWith.put(physical, server);
         } catch (SQLException e) {
             throw Database.notApplied("joining the transaction", dialect, e);
         }
@@ -43,11 +52,12 @@ final class JoinableConnections {
 
     /** Asks the store again after a mismatch, because a restart or a failover changes its identity. */
     boolean isStore(String identity) {
-        if (identity.equals(storeIdentity)) {
+        String server = database.server();
+        if (new Known(server, identity).equals(store)) {
             return true;
         }
         String current = workers.run("identifying the database", Workers.Effect.NONE, Dialect::identify);
-        storeIdentity = current;
+        store = new Known(server, current);
         return identity.equals(current);
     }
 }

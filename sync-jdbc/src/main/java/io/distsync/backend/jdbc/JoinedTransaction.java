@@ -118,7 +118,12 @@ final class JoinedTransaction implements BackendTransaction {
                 .filter(topic -> hasTurns && !locked.contains(topic))
                 .toList();
         locked.addAll(awaited);
-        return new Dialect.Locking(true, settings.transactionIdleTimeout(), awaited, List.copyOf(keys));
+        return new Dialect.Locking(
+                true,
+                settings.transactionIdleTimeout(),
+                settings.explicitIdleTimeout() != null,
+                awaited,
+                List.copyOf(keys));
     }
 
     private static List<String> keysOf(Selection selection) {
@@ -157,7 +162,10 @@ final class JoinedTransaction implements BackendTransaction {
                             + "because the transaction was idle for too long; the limit is"
                             + " sync.jdbc.transaction-idle-timeout ("
                             + settings.transactionIdleTimeout().toMillis()
-                            + " ms), unless the session has its own idle_in_transaction_session_timeout",
+                            + " ms)"
+                            + (settings.explicitIdleTimeout() == null
+                                    ? ", unless the session has its own idle_in_transaction_session_timeout"
+                                    : ""),
                     error);
         }
         return Database.notApplied(action, dialect, error);

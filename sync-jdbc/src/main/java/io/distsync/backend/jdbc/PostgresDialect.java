@@ -65,6 +65,16 @@ final class PostgresDialect implements Dialect {
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
 
+    /**
+     * A condition that replaces the idle limit of a transaction if ours is explicit, or if the limit is a long one for the whole
+     * server. {@code sync_begin} sets a missing limit. The view of the settings is slow, so it comes last.
+     */
+    private static final String LIMIT_IDLE_TIME = """
+            (SELECT CASE WHEN ?::boolean OR current_setting('{name}')::interval >= interval '5 minutes'
+                    AND (SELECT source NOT IN ('session', 'client', 'user', 'database', 'database user')
+                        FROM pg_catalog.pg_settings WHERE name = '{name}')
+                THEN set_config('{name}', ?::integer::text, true) IS NOT NULL ELSE true END)""".replace("{name}", "idle_in_transaction_session_timeout");
+
     private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
 
     private static final String READ_CLOCK = "SELECT (date_part('epoch', clock_timestamp()) * 1000000)::bigint";
@@ -115,7 +125,8 @@ final class PostgresDialect implements Dialect {
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
         this.raiseFence = callOf("sync_raise_fence", 6);
-        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema) + ".sync_now() now";
+        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema)
+                + ".sync_now() now, current_setting('transaction_read_only') read_only";
         this.sweep = callOf("sync_sweep", 3);
     }
 
@@ -384,17 +395,22 @@ final class PostgresDialect implements Dialect {
                 : ErrorKind.TRANSIENT;
     }
 
-    /** Calls a function after the awaited places. The server evaluates a condition without columns before the call. */
+    /** Calls a function that takes locks. The server evaluates a condition without columns before the call. */
     <R> R call(Connection connection, String call, Locking locking, Binder binder, Reader<R> reader)
             throws SQLException {
-        if (locking.awaitedTopics().isEmpty()) {
-            return call(connection, call, locking.joined(), binder, reader);
+        if (!locking.joined()) {
+            return call(connection, call, false, binder, reader);
         }
-        Binder withPlaces = arguments -> {
+        boolean awaits = !locking.awaitedTopics().isEmpty();
+        String conditions = LIMIT_IDLE_TIME + (awaits ? " AND (" + callOf("sync_await_places", 2) + ")" : "");
+        Binder withConditions = arguments -> {
             binder.bind(arguments);
-            arguments.texts(locking.awaitedTopics()).byteArrays(StoredText.encode(locking.awaitedKeys()));
+            arguments.bool(locking.explicit()).millis(locking.timeout());
+            if (awaits) {
+                arguments.texts(locking.awaitedTopics()).byteArrays(StoredText.encode(locking.awaitedKeys()));
+            }
         };
-        return call(connection, call + " WHERE (" + callOf("sync_await_places", 2) + ")", true, withPlaces, reader);
+        return call(connection, call + " WHERE " + conditions, true, withConditions, reader);
     }
 
     /**

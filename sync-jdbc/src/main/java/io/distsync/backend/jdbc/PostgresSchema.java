@@ -67,6 +67,7 @@ final class PostgresSchema {
         if ("true".equals(queryText(connection, "SELECT pg_is_in_recovery()::text"))) {
             throw new SQLException("the server is a standby, but distsync needs the primary", "25006");
         }
+        requireWritable(queryText(connection, "SHOW transaction_read_only"));
         String schema = queryText(connection, FIND, settings.schema());
         if (schema == null) {
             schema = create(connection, settings);
@@ -81,6 +82,13 @@ final class PostgresSchema {
                 settings.secondLook(),
                 "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")),
                 pooled);
+    }
+
+    /** Throws if {@code transaction_read_only} is on, as it is on the former primary after a blue/green switch. */
+    static void requireWritable(@Nullable String readOnly) throws SQLException {
+        if ("on".equals(readOnly)) {
+            throw new SQLException("the server is read-only, but distsync needs the primary", "25006");
+        }
     }
 
     /** Throws if this release cannot use a store with these layouts. */
@@ -129,6 +137,7 @@ final class PostgresSchema {
                     statement.execute("CREATE SCHEMA " + quote(schema));
                 }
                 statement.execute("SET LOCAL search_path = " + quote(schema));
+                statement.execute(PostgresScript.dropLeftovers());
                 for (PostgresScript script : PostgresScript.values()) {
                     statement.execute(script.text());
                 }

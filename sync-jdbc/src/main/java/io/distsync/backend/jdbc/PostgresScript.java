@@ -26,6 +26,15 @@ enum PostgresScript {
     }
 
     String text() {
+        return read(resource);
+    }
+
+    /** Returns the script that drops what remains of a store without tables. */
+    static String dropLeftovers() {
+        return read("layouts/distsync-leftovers.sql");
+    }
+
+    private static String read(String resource) {
         try (InputStream script = requireNonNull(PostgresScript.class.getResourceAsStream(resource), resource)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

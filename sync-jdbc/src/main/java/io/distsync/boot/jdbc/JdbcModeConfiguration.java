@@ -6,6 +6,7 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
@@ -15,7 +16,7 @@ import org.springframework.core.env.Environment;
 
 /** Configures PostgreSQL mode with the database of the application. */
 @EnableConfigurationProperties(JdbcSyncProperties.class)
-@Import(DatabaseInitializationDependencyConfigurer.class)
+@Import({DatabaseInitializationDependencyConfigurer.class, JdbcModeConfiguration.FlywayConfiguration.class})
 class JdbcModeConfiguration {
 
     static final String BACKEND = "syncBackend";
@@ -53,4 +54,13 @@ class JdbcModeConfiguration {
 
     /** The type of a bean that exists only for its dependencies. */
     static final class Migrated {}
+
+    @ConditionalOnClass(name = "org.flywaydb.core.api.callback.Callback")
+    static class FlywayConfiguration {
+
+        @Bean
+        FlywayCleanCallback syncFlywayCleanCallback(BeanFactory beans) {
+            return new FlywayCleanCallback(beans);
+        }
+    }
 }

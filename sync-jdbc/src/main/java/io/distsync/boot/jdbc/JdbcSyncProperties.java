@@ -28,7 +28,8 @@ import org.springframework.util.unit.DataSize;
  *     locked topics and notifications. From 1 to 64. Defaults to 4, or fewer while the server has few free connections.
  * @param timeout Time that one attempt waits for a connection, and then for its reply. From 100ms to 5m.
  * @param transactionIdleTimeout Time that a transaction of the application may stay idle once it has locked a topic or
- *     a fence. The server then ends its session. From 100ms to 1h.
+ *     a fence. The server then ends its session. From 100ms to 1h. Defaults to the limit of the session, role or
+ *     database, or to a server-wide limit below 5m, or else to 10s.
  */
 @ConfigurationProperties(JdbcSyncProperties.PREFIX)
 record JdbcSyncProperties(
@@ -39,7 +40,7 @@ record JdbcSyncProperties(
         @DefaultValue("true") boolean createSchema,
         @Nullable Integer connections,
         @DefaultValue("5s") Duration timeout,
-        @DefaultValue("10s") Duration transactionIdleTimeout) {
+        @Nullable Duration transactionIdleTimeout) {
 
     static final String PREFIX = "sync.jdbc";
 
@@ -73,7 +74,9 @@ record JdbcSyncProperties(
             set("sync.jdbc.connections", connections, builder::connections);
         }
         set("sync.jdbc.timeout", timeout, builder::timeout);
-        set("sync.jdbc.transaction-idle-timeout", transactionIdleTimeout, builder::transactionIdleTimeout);
+        if (transactionIdleTimeout != null) {
+            set("sync.jdbc.transaction-idle-timeout", transactionIdleTimeout, builder::transactionIdleTimeout);
+        }
         set("sync.lease.sweep", common.lease().sweep(), builder::sweep);
         if (common.maxPayloadSize().compareTo(DataSize.ofMegabytes(64)) > 0) {
             throw new InvalidSyncPropertyException(

@@ -79,6 +79,17 @@ class PostgresSchemaTest {
     }
 
     @Test
+    void creationLeavesAnObjectOfTheApplicationWithTheSameName() {
+        server.execute(database, """
+                CREATE SCHEMA a; CREATE TABLE a.sync_place (id integer);
+                CREATE SCHEMA b; CREATE FUNCTION b.sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT 7'""");
+
+        assertRefused(builder().schema("a"), Problem.MISSING_SCHEMA, "sync_place");
+        assertRefused(builder().schema("b"), Problem.MISSING_SCHEMA, "sync_now");
+        assertThat(server.query(database, "SELECT b.sync_now()")).isEqualTo("7");
+    }
+
+    @Test
     void schemaNameStaysText() {
         server.execute(database, "CREATE TABLE orders (id int)");
         for (String name : List.of("a\"; DROP TABLE orders; --", "It's $$ 100%s ? {fn x} \\", "a, public", "订单")) {

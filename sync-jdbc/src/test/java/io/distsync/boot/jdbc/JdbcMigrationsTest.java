@@ -17,8 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -96,6 +99,30 @@ class JdbcMigrationsTest {
                 .withUserConfiguration(EarlyUser.class)
                 .run(context -> assertThat(visit(context)).isEqualTo(2));
         assertThat(database.query("SELECT layout FROM sync_store")).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders-changelog.yaml", "distsync-changelog.yaml"})
+    void eachStartWithDropFirstHasAnEmptyStore(String changeLog) {
+        database.execute("CREATE FUNCTION sync_now(zone text) RETURNS text LANGUAGE sql AS 'SELECT zone'");
+        for (int start = 0; start < 2; start++) {
+            liquibase(changeLog)
+                    .withPropertyValues("spring.liquibase.drop-first=true")
+                    .run(context -> assertThat(visit(context)).isOne());
+        }
+        assertThat(database.query("SELECT sync_now('kept')")).isEqualTo("kept");
+    }
+
+    @Test
+    void runningApplicationContinuesAfterCleanAndMigrate() {
+        flyway().withPropertyValues("spring.flyway.clean-disabled=false").run(context -> {
+            visit(context);
+
+            context.getBean(Flyway.class).clean();
+            context.getBean(Flyway.class).migrate();
+
+            assertThat(visit(context)).isOne();
+        });
     }
 
     @Test

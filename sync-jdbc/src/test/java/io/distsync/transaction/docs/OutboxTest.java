@@ -42,13 +42,13 @@ class OutboxTest {
 
         @Bean
         EventHandler outbox(EventStore<OrderPlaced> events, KafkaTemplate<String, String> kafka) {
-            return events.handler("outbox", EventHandlerOptions.fromBeginning(), (event, token) -> {
-                kafka.send(
-                                "orders",
-                                event.stream(),
-                                event.id() + " " + event.data().quantity())
-                        .join();
-            });
+            return events.asyncHandler(
+                    "outbox",
+                    EventHandlerOptions.fromBeginning(),
+                    (event, token) -> kafka.send(
+                            "orders",
+                            event.stream(),
+                            event.id() + " " + event.data().quantity()));
         }
 
         @Bean

@@ -1,5 +1,12 @@
 databaseChangeLog:
   - changeSet:
+      id: distsync-leftovers
+      author: shop
+      changes:
+        - sqlFile:
+            path: io/distsync/backend/jdbc/layouts/distsync-leftovers.sql
+            splitStatements: false
+  - changeSet:
       id: distsync-1
       author: shop
       changes:

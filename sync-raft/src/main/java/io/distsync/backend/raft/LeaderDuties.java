@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands that a leader appends on its own during one term.
+ * The work that a leader does on its own during one term.
  *
  * <p><b>Epochs.</b> A member cannot tell a directory that was restored from a backup from its latest one. A leader that
  * has not been up to date since its start therefore opens a new epoch before it serves any request. Versions and fencing
@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Digests.</b> After each of its snapshots, the leader makes all members compute a digest at the same index.
  *
  * <p><b>Trims.</b> The leader shortens the largest histories when the state approaches its {@link Quota}.
+ *
+ * <p><b>Hand-over.</b> A leader that the voters cannot call gives up its role. See {@link Reachability}.
  */
 final class LeaderDuties {
 
@@ -47,6 +49,7 @@ final class LeaderDuties {
     private final Leadership leadership;
     private final Transport transport;
     private final MembershipChanges changes;
+    private final Reachability reachability;
     private final long silenceEndNanos;
 
     private volatile boolean mayServe;
@@ -71,6 +74,11 @@ final class LeaderDuties {
         this.nextTrimNanos = nextSurveyNanos;
         this.silenceEndNanos = nextSurveyNanos + settings.requestTimeout().toNanos() * REQUEST_TIMEOUTS_OF_SILENCE;
         this.digestedSnapshot = group.snapshotIndex();
+        this.reachability = new Reachability(group.self().id(), settings.requestTimeout(), nextSurveyNanos);
+    }
+
+    void recordCall(String memberId) {
+        reachability.recordCall(memberId);
     }
 
     boolean mayServe() {
@@ -90,7 +98,9 @@ final class LeaderDuties {
         if (!running.isDone()) {
             return;
         }
-        if (!upgraded) {
+        if (reachability.pollUnreachable(group.membership(), nowNanos)) {
+            running = changes.resignAsUnreachable(group, leadership.term()).toCompletableFuture();
+        } else if (!upgraded) {
             if (nowNanos - nextSurveyNanos >= 0) {
                 nextSurveyNanos = nowNanos + SURVEY_INTERVAL_NANOS;
                 running = upgradeIfSupported(group.membership());

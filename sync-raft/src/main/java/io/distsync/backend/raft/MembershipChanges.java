@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -210,16 +211,38 @@ final class MembershipChanges {
 
     /** Ends this member's term. The most advanced voter that replies takes over, if there is one. */
     CompletionStage<Reply> resign(RunningGroup group) {
-        Map<String, Long> lags = lags(group);
-        return responsive(group.membership().without(settings.name()).voters(), settings.electionTimeout())
+        return successors(group).thenComposeAsync(voters -> transferToMostAdvanced(group, voters), executor);
+    }
+
+    /** Ends the term only if the other voters have a majority of their own, because they cannot ask this member for its vote. */
+    CompletionStage<Reply> resignAsUnreachable(RunningGroup group, long term) {
+        return successors(group)
                 .thenComposeAsync(
                         voters -> {
-                            Optional<Peer> successor = voters.stream()
-                                    .min(Comparator.comparing(
-                                            voter -> lags.getOrDefault(voter.name(), Long.MAX_VALUE)));
-                            return group.transferLeadership(successor.orElse(null), settings.requestTimeout());
+                            Set<String> ids = voters.stream().map(Peer::id).collect(Collectors.toSet());
+                            if (!group.leads(term) || !group.membership().isMajority(ids)) {
+                                return unavailable("the other voters cannot take over");
+                            }
+                            RaftLogEvent.LEADER_UNREACHABLE
+                                    .on(log)
+                                    .log(
+                                            "Raft member '{}' hands the leadership over, because no majority reaches it at {}",
+                                            settings.name(),
+                                            group.self().address());
+                            return transferToMostAdvanced(group, voters);
                         },
                         executor);
+    }
+
+    private CompletionStage<List<Peer>> successors(RunningGroup group) {
+        return responsive(group.membership().without(settings.name()).voters(), settings.electionTimeout());
+    }
+
+    private CompletionStage<Reply> transferToMostAdvanced(RunningGroup group, List<Peer> voters) {
+        Map<String, Long> lags = lags(group);
+        Optional<Peer> successor =
+                voters.stream().min(Comparator.comparing(voter -> lags.getOrDefault(voter.name(), Long.MAX_VALUE)));
+        return group.transferLeadership(successor.orElse(null), settings.requestTimeout());
     }
 
     private static CompletionStage<Reply> reconfigure(

@@ -16,6 +16,7 @@ import io.distsync.backend.raft.internal.state.StateDigest;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
@@ -195,7 +196,7 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
     @Override
     public void close() {
         super.close();
-        node.close();
+        ShutdownDeadline.release(node::close);
     }
 
     /** Returns a hash of the whole state. Members with the same index have the same hash. */

@@ -90,6 +90,12 @@ final class Router implements LeaderLink {
         return leadership().filter(current -> requireNonNull(duties).mayServe());
     }
 
+    private synchronized void recordCall(String memberId) {
+        if (leadership().isPresent()) {
+            requireNonNull(duties).recordCall(memberId);
+        }
+    }
+
     void onApplied() {
         Leadership current = leadership;
         if (current != null) {
@@ -147,6 +153,9 @@ final class Router implements LeaderLink {
     }
 
     private CompletionStage<Reply> serveAsLeader(Request request) {
+        if (request instanceof Request.ReadIndex read) {
+            recordCall(read.sender());
+        }
         RunningGroup current = group;
         Optional<Leadership> active = servingLeadership();
         if (current == null || active.isEmpty()) {

@@ -79,6 +79,11 @@ final class MemberNetwork implements AutoCloseable {
         hold(link -> link.from().equals(member));
     }
 
+    /** Holds the calls to one member. It can still call the others. */
+    void holdCallsTo(String member) {
+        hold(link -> link.to().equals(member));
+    }
+
     void heal() {
         for (FaultProxy proxy : proxies()) {
             proxy.delay(Duration.ZERO);

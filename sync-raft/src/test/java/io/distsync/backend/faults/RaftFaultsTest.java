@@ -132,6 +132,15 @@ class RaftFaultsTest {
     }
 
     @Test
+    void leaderReplicatesButReceivesNoCalls() {
+        String leader = cluster.awaitLeader();
+        cluster.network().holdCallsTo(leader);
+        workload.awaitWrites(cluster.except(leader));
+        cluster.network().heal();
+        verify();
+    }
+
+    @Test
     void callsFailEverywhereWithoutAMajority() {
         cluster.names().forEach(cluster.network()::partition);
         workload.assertCallsFail(cluster.names());

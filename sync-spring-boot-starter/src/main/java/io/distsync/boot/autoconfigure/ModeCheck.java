@@ -23,10 +23,11 @@ record ModeCheck(String defined) implements EnvironmentAware {
     public void setEnvironment(Environment environment) {
         String configured = ModeProviders.configuredName(environment);
         if (!ModeProviders.canonical(configured).equals(ModeProviders.canonical(defined))) {
-            throw new InvalidSyncPropertyException(
-                    ModeProviders.PROPERTY,
-                    configured,
-                    "must be " + defined + " (fixed at build time by AOT processing)");
+            throw new SyncConfigurationException(
+                    "sync.mode is '" + configured + "', but AOT processing built the application for mode '" + defined
+                            + "'.",
+                    "Rebuild the application with sync.mode=" + configured
+                            + " set during AOT processing. Nodes in different modes do not form one cluster.");
         }
     }
 

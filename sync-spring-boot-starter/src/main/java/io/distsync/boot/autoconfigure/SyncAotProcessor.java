@@ -46,12 +46,13 @@ import org.springframework.util.ReflectionUtils;
  */
 final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
 
-    private static final List<Class<? extends Annotation>> ANNOTATIONS =
-            List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class, EachShard.class, SyncJob.class);
+    private static final List<Class<? extends Annotation>> ANNOTATIONS = List.of(
+            SyncListener.class, SyncLocked.class, LeaderOnly.class, EachShard.class, SyncJob.class, SyncJob.List.class);
 
     /** The starter looks for these classes at run time, and a native image finds only registered classes. */
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "jakarta.validation.Validator",
+            "kotlinx.coroutines.reactor.MonoKt",
             "net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock",
             "org.springframework.data.redis.connection.RedisConnectionFactory",
             "org.springframework.transaction.support.TransactionSynchronizationManager",

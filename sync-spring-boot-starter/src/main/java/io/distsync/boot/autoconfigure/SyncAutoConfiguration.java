@@ -41,6 +41,7 @@ import org.springframework.context.annotation.Import;
     SyncProperties.class,
     SyncJsonProperties.class,
     SyncThreadProperties.class,
+    SyncRedisProxyProperties.class,
     SyncWarmUpProperties.class
 })
 @Import({
@@ -49,6 +50,7 @@ import org.springframework.context.annotation.Import;
     RetryCheck.class,
     JacksonCodecConfiguration.class,
     ModeConfiguration.class,
+    LifecycleConfiguration.class,
     RecipeConfiguration.class,
     CircuitBreakerConfiguration.class,
     RestoreConfiguration.class,

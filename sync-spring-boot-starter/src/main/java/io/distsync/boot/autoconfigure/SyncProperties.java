@@ -3,9 +3,11 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -248,6 +250,8 @@ public record SyncProperties(
      *     applied in any case. From 0s (no wait) to 5m, and less than sync.timeout.
      * @param startTimeout Time to wait at startup for the validation of Kafka topics. An unusable topic fails startup.
      *     If no broker responds in time, the application starts anyway. From 0s (skip the check) to 5m.
+     * @param properties Kafka client properties for the producer, the consumer and the admin client of distsync. They
+     *     override the settings of the application and the defaults of distsync.
      */
     public record Kafka(
             @DefaultValue("true") boolean createTopics,
@@ -256,10 +260,13 @@ public record SyncProperties(
             @Nullable Duration retention,
             @DefaultValue Set<String> topics,
             @DefaultValue("0s") Duration brokerWait,
-            @DefaultValue("5s") Duration startTimeout) {
+            @DefaultValue("5s") Duration startTimeout,
+            @DefaultValue Map<String, String> properties) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
+        @ConstructorBinding
         public Kafka {
+            properties = Map.copyOf(properties);
             requireRange("sync.kafka.partitions", partitions, 1, 10_000);
             requireRange("sync.kafka.replication-factor", replicationFactor, 0, Short.MAX_VALUE);
             if (retention != null) {
@@ -269,6 +276,26 @@ public record SyncProperties(
             topics.forEach(Kafka::requireTopic);
             requireRange("sync.kafka.broker-wait", brokerWait, Duration.ZERO, Duration.ofMinutes(5));
             requireRange("sync.kafka.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
+        }
+
+        /** Creates the settings without client properties. */
+        public Kafka(
+                boolean createTopics,
+                int partitions,
+                int replicationFactor,
+                @Nullable Duration retention,
+                Set<String> topics,
+                Duration brokerWait,
+                Duration startTimeout) {
+            this(createTopics, partitions, replicationFactor, retention, topics, brokerWait, startTimeout, Map.of());
+        }
+
+        /** Omits the values of the client properties, which may be passwords. */
+        @Override
+        public String toString() {
+            return "Kafka[createTopics=" + createTopics + ", partitions=" + partitions + ", replicationFactor="
+                    + replicationFactor + ", retention=" + retention + ", topics=" + topics + ", brokerWait="
+                    + brokerWait + ", startTimeout=" + startTimeout + ", properties=" + properties.keySet() + "]";
         }
 
         private static void requireTopic(String name) {

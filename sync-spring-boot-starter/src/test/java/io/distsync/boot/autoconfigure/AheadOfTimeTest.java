@@ -91,7 +91,10 @@ class AheadOfTimeTest {
                         call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {"--sync.mode=redis"}))
                 .isInstanceOf(InvocationTargetException.class)
                 .rootCause()
-                .hasMessage("sync.mode must be local (fixed at build time by AOT processing), but is 'redis'");
+                .hasMessage("sync.mode is 'redis', but AOT processing built the application for mode 'local'.")
+                .extracting("action")
+                .asString()
+                .startsWith("Rebuild the application with sync.mode=redis");
     }
 
     /** A native image has no class path to scan. */

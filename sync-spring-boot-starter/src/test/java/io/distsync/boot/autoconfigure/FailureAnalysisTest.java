@@ -151,11 +151,12 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void severalKafkaFactoriesNeedAPrimaryOne(CapturedOutput output) {
+    void kafkaFactoriesThatDisagreeNeedAPrimaryOne(CapturedOutput output) {
         startAndExpectFailure(TwoProducerFactories.class, null, "--sync.mode=kafka");
 
         assertThat(output)
-                .contains("there are several beans of type ProducerFactory: one, other.")
+                .contains(
+                        "there are several beans of type ProducerFactory: one, other. They differ in security.protocol.")
                 .contains("Mark the bean that distsync should use as @Primary");
     }
 
@@ -417,7 +418,8 @@ class FailureAnalysisTest {
 
         @Bean
         ProducerFactory<?, ?> other() {
-            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", KAFKA_ADDRESS));
+            return new DefaultKafkaProducerFactory<>(
+                    Map.of("bootstrap.servers", KAFKA_ADDRESS, "security.protocol", "SSL"));
         }
     }
 

@@ -150,6 +150,7 @@ class RuntimeHintsTest {
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
                         "BeanMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "JobCall java.lang.reflect.Method.invoke",
+                        "JobTarget org.springframework.util.ClassUtils.hasMethod",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
                         // Strings, lists and maps.
@@ -241,6 +242,10 @@ class RuntimeHintsTest {
                         "FormerLock java.lang.Class.getClassLoader",
                         "FormerLock org.springframework.util.ClassUtils.resolveClassName",
                         "IgnoredSettings org.springframework.util.ClassUtils.isPresent",
+                        "JobMethod java.lang.Class.getClassLoader",
+                        "JobMethod org.springframework.util.ClassUtils.isPresent",
+                        "JobResult java.lang.Class.getClassLoader",
+                        "JobResult org.springframework.util.ClassUtils.isPresent",
                         "JsonLibraryCheck org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
                         "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",

@@ -21,6 +21,7 @@ import io.distsync.internal.backend.SimulatedConnection;
 import java.util.Set;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -90,6 +91,15 @@ class StarterArchitectureTest {
             .because("a package in a cycle can neither be understood nor moved");
 
     @ArchTest
+    static final ArchRule helperContextsHaveNoLifecycle = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.RedisStartupRead(\\$.*)?")
+            .should()
+            .callConstructorWhere(describe(
+                    "a context is created", call -> call.getTargetOwner().isAssignableTo(ApplicationContext.class)))
+            .because("an ordinary context would act on spring.context.exit and spring.context.checkpoint");
+
+    @ArchTest
     static final ArchRule optionalLibrariesStayInTheirPackage = noClasses()
             .that()
             .resideInAPackage("io.distsync.boot.autoconfigure")
@@ -128,7 +138,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule kafkaStaysInItsPackage = noClasses()
             .that()
-            .resideOutsideOfPackage("io.distsync.boot.internal.kafka")
+            .resideOutsideOfPackages("io.distsync.boot.internal.kafka", "io.distsync.boot.kafka")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -137,6 +147,14 @@ class StarterArchitectureTest {
                     "org.springframework.boot.kafka..",
                     "io.distsync.backend.kafka..")
             .because("the service must start without them");
+
+    @ArchTest
+    static final ArchRule kafkasInternalsAreNotUsed = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "org.apache.kafka..internals..", "org.apache.kafka..utils..", "org.apache.kafka.clients")
+            .because("Kafka changes them without notice");
 
     @ArchTest
     static final ArchRule raftStaysInItsPackage = noClasses()

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -85,7 +86,7 @@ class EventExamplesTest {
     record DepositedV1(long euros) {}
 
     interface Mailer {
-        void sendReceipt(String idempotencyKey, String account, long cents);
+        CompletableFuture<Void> sendReceipt(String idempotencyKey, String account, long cents);
     }
 
     static class Beans {
@@ -123,7 +124,7 @@ class EventExamplesTest {
 
         @Bean
         EventHandler receipts(EventStore<AccountEvent> events, Mailer mailer) {
-            return events.handler(
+            return events.asyncHandler(
                     "receipts",
                     EventHandlerOptions.fromNow().withFilter(EventFilter.only(Deposited.class)),
                     (event, token) -> mailer.sendReceipt(
@@ -257,7 +258,8 @@ class EventExamplesTest {
     void handlerSendsReceiptsForNewDeposits() throws Exception {
         List<Long> receipts = new CopyOnWriteArrayList<>();
         elsewhere.append("account-7", Expected.any(), List.of(new Deposited(1)));
-        EventHandler handler = new Beans().receipts(events, (key, account, cents) -> receipts.add(cents));
+        EventHandler handler = new Beans()
+                .receipts(events, (key, account, cents) -> CompletableFuture.runAsync(() -> receipts.add(cents)));
         elsewhere.append("account-7", Expected.any(), List.of(new Deposited(2), new Withdrawn(-3)));
 
         handler.start(elections).whenProcessed(events.position()).get();
@@ -266,7 +268,8 @@ class EventExamplesTest {
 
         EventHandlerOptions options = EventHandlerOptions.fromNow().withRetryTime(Duration.ofHours(1));
 
-        assertThat(events.handler("patient", options, (event, token) -> {}).name())
+        assertThat(events.blockingHandler("patient", options, (event, token) -> {})
+                        .name())
                 .isEqualTo("patient");
     }
 

@@ -3,11 +3,14 @@ package io.distsync.boot.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncJob;
+import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.job.SyncJobs;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -58,5 +61,44 @@ class ShedLockMigrationExampleTest {
 
             assertThat(written).hasValue(1);
         });
+    }
+
+    static class CalledDirectly {
+
+        private final Reports reports;
+
+        CalledDirectly(Reports reports) {
+            this.reports = reports;
+        }
+
+        @SyncJob(name = "report", cron = "0 0 2 * * *", zone = "Europe/Berlin")
+        @SyncLocked(name = "report", onBusy = OnBusy.SKIP)
+        void writeReport() {
+            reports.write();
+        }
+    }
+
+    @Test
+    void directCallDoesNotOverlapWithTheJob() {
+        AtomicInteger started = new AtomicInteger();
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        nodes.contexts()
+                .withConfiguration(AutoConfigurations.of(
+                        SyncAutoConfiguration.class, SyncLockAutoConfiguration.class, SyncJobsAutoConfiguration.class))
+                .withBean(Reports.class, () -> () -> {
+                    if (started.incrementAndGet() == 1) {
+                        written.join();
+                    }
+                })
+                .withUserConfiguration(CalledDirectly.class)
+                .run(context -> {
+                    context.getBean(SyncJobs.class).trigger("report");
+                    await().until(() -> started.get() == 1);
+
+                    context.getBean(CalledDirectly.class).writeReport();
+
+                    written.complete(null);
+                    assertThat(started).hasValue(1);
+                });
     }
 }

@@ -27,10 +27,9 @@ public enum RedisLogEvent implements DocumentedLogEvent {
     OUTBOX_COMMIT_MISSING(
             "sync.outbox.commit_missing",
             Level.WARN,
-            "the commit was trimmed from the log and cannot be broadcast, or it was never applied, "
-                    + "which is harmless"),
+            "an earlier release trimmed the commit from the log, or the log was deleted"),
     OUTBOX_UNREADABLE("sync.outbox.unreadable", Level.WARN, "the next sweep retries"),
-    OUTBOX_OVERFLOWED("sync.outbox.overflowed", Level.WARN, "the oldest commits were dropped"),
+    OUTBOX_OVERFLOWED("sync.outbox.overflowed", Level.WARN, "the outbox is full, so consumers of Kafka miss commits"),
     OUTBOX_ENTRY_FOREIGN("sync.outbox.entry_foreign", Level.ERROR, "another client wrote to this distsync key"),
     OUTBOX_COMMIT_FOREIGN("sync.outbox.commit_foreign", Level.ERROR, "the log entry of the commit is malformed"),
     OUTBOX_READ_FAILED("sync.outbox.read_failed", Level.WARN, "the read is retried"),

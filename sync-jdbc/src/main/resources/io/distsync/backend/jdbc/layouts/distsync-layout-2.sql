@@ -14,6 +14,76 @@ BEGIN
     IF (SELECT layout FROM sync_store) > 2 THEN
         RAISE object_not_in_prerequisite_state USING MESSAGE = 'the distsync tables already have a later layout than 2';
     END IF;
+    IF EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = to_regclass(quote_ident(current_schema()) || '.sync_place')
+            HAVING NOT bool_or(attname = 'overtaken')) THEN
+        RAISE duplicate_table USING MESSAGE = 'the table sync_place does not belong to distsync';
+    END IF;
+END $$;
+
+-- Hosted servers -----------------------------------------------------------------------------------------------------
+
+-- After a blue/green switch, the former primary is no standby, but its transactions are read-only by default.
+CREATE OR REPLACE FUNCTION sync_require_primary() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF pg_is_in_recovery() THEN
+        RAISE read_only_sql_transaction USING MESSAGE = 'the server is a standby, but distsync needs the primary';
+    ELSIF current_setting('transaction_read_only') = 'on' AND current_setting('default_transaction_read_only') = 'on' THEN
+        RAISE read_only_sql_transaction USING MESSAGE = 'the server is read-only, but distsync needs the primary';
+    END IF;
+    RETURN true;
+END $$;
+
+-- The default privileges of Supabase open each new table to the roles of its HTTP API. Only the first run revokes them, so a
+-- later grant stays. The functions run with the privileges of their caller.
+DO $$
+DECLARE
+    v_role name;
+BEGIN
+    FOR v_role IN
+        SELECT rolname FROM pg_catalog.pg_roles r
+        WHERE rolname IN ('anon', 'authenticated', 'service_role') AND NOT rolcanlogin AND (SELECT layout FROM sync_store) < 2
+            AND r.oid <> (SELECT relowner FROM pg_catalog.pg_class WHERE oid = 'sync_store'::regclass)
+            AND EXISTS (SELECT FROM pg_catalog.pg_default_acl, aclexplode(defaclacl) WHERE grantee = r.oid)
+    LOOP
+        EXECUTE format('REVOKE ALL ON sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_eviction'
+            || ' FROM %I CASCADE', v_role);
+    END LOOP;
+END $$;
+
+-- Logical replication ------------------------------------------------------------------------------------------------
+
+-- Lets the first copy of a subscription replace the rows that sync_initialize has inserted. If a node has written here since
+-- the server started, the rows still clash, so that two stores are not merged.
+CREATE OR REPLACE FUNCTION sync_replace_marker() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF NOT EXISTS (SELECT FROM sync_topic WHERE incarnation = sync_incarnation()) THEN
+        EXECUTE format('DELETE FROM %s WHERE %s', TG_RELID::regclass, TG_ARGV[0]);
+    END IF;
+    RETURN NEW;
+END $$;
+
+DO $$
+DECLARE
+    v_table  regclass;
+    v_marker text;
+BEGIN
+    -- Without an identity, a published table refuses the delete with which a sweep starts the grace period.
+    IF (SELECT relreplident FROM pg_catalog.pg_class WHERE oid = 'sync_grace'::regclass) = 'd' THEN
+        ALTER TABLE sync_grace REPLICA IDENTITY FULL;
+    END IF;
+    IF EXISTS (SELECT FROM sync_topic WHERE topic <> '') THEN -- only an unused store can become a subscriber
+        RETURN;
+    END IF;
+    BEGIN
+        FOREACH v_table IN ARRAY ARRAY['sync_store', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence']::regclass[] LOOP
+            CONTINUE WHEN EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = v_table AND tgname = 'sync_replace_marker');
+            v_marker := CASE WHEN v_table = 'sync_store'::regclass THEN 'singleton' ELSE 'topic = ''''' END;
+            EXECUTE format('LOCK %1$s IN SHARE ROW EXCLUSIVE MODE NOWAIT; CREATE TRIGGER sync_replace_marker BEFORE INSERT ON %1$s'
+                || ' FOR EACH ROW WHEN (NEW.%2$s) EXECUTE FUNCTION sync_replace_marker(%2$L);'
+                || ' ALTER TABLE %1$s ENABLE REPLICA TRIGGER sync_replace_marker', v_table, v_marker);
+        END LOOP;
+    EXCEPTION WHEN lock_not_available THEN -- the first write is in progress
+    END;
 END $$;
 
 -- Restores -----------------------------------------------------------------------------------------------------------
@@ -231,7 +301,8 @@ BEGIN
         FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_proc model USING (pronamespace)
         WHERE pronamespace = v_schema AND model.proname = 'sync_commit' AND p.proname IN (
             'sync_queue', 'sync_lock_queue', 'sync_request_turn', 'sync_use_turn', 'sync_announce_turns', 'sync_leave_queue',
-            'sync_sweep_places', 'sync_await_places')
+            'sync_sweep_places', 'sync_await_places', 'sync_replace_marker')
+            AND coalesce(p.proargnames[1] IN ('p_topic', 'p_topics'), p.pronargs = 0) -- not an overload of the application
     LOOP
         IF added.owner <> added.wanted_owner THEN
             EXECUTE format('ALTER %s OWNER TO %s', added.name, added.wanted_owner::regrole);
@@ -255,7 +326,7 @@ DECLARE
 BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_initialize', 'sync_request_turn', 'sync_use_turn', 'sync_announce_turns', 'sync_leave_queue', 'sync_sweep_places',
-        'sync_await_places']
+        'sync_await_places', 'sync_replace_marker']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);

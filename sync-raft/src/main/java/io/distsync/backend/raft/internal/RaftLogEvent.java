@@ -10,6 +10,10 @@ public enum RaftLogEvent implements DocumentedLogEvent {
             Level.INFO,
             "a member with an empty directory formed or discovered its cluster"),
     LEADER_CHANGED("sync.raft.leader_changed", Level.INFO, "the cluster has a new leader"),
+    LEADER_UNREACHABLE(
+            "sync.raft.leader_unreachable",
+            Level.WARN,
+            "the voters reply to the leader but cannot call it; it hands its role over"),
     MEMBERS_CHANGED("sync.raft.members_changed", Level.INFO, "the leader added, replaced or removed a member"),
     MAJORITY_LOST(
             "sync.raft.majority_lost", Level.WARN, "the member reaches no majority; calls fail and views are stale"),

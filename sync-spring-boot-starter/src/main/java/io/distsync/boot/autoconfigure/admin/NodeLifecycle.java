@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.admin;
 import io.distsync.SyncService;
 import io.distsync.boot.internal.ProcessName;
 import io.distsync.boot.internal.StoreResetListener;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.node.NodeEntry;
 import io.distsync.internal.node.StoredNode;
 import io.distsync.time.Scheduler;
@@ -62,7 +63,7 @@ final class NodeLifecycle implements SmartLifecycle, StoreResetListener {
         NodeEntry started = entry;
         entry = null;
         if (started != null) {
-            started.close();
+            ShutdownDeadline.callStore(started::close);
         }
     }
 

@@ -92,7 +92,7 @@ final class BindProblems implements PlaceholdersResolver {
         return List.of(describeThrown(prefix, NestedExceptionUtils.getMostSpecificCause(failure)));
     }
 
-    private String describeThrown(String name, Throwable thrown) {
+    String describeThrown(String name, Throwable thrown) {
         return name + ": "
                 + mask(Objects.requireNonNullElse(
                         thrown.getMessage(), thrown.getClass().getName()));

@@ -78,7 +78,10 @@ record BindingPolicy(KeyRule keys, boolean listed, KeyPaths paths, DocumentSourc
     @Override
     public void validate(ConfigSnapshot candidate) {
         candidate.documents().forEach(document -> paths.check(document.values().keySet()));
-        binder.bind(candidate);
+        List<String> doubts = binder.bind(candidate).doubts();
+        if (!doubts.isEmpty()) {
+            throw new InvalidConfigException(doubts);
+        }
     }
 
     @Override

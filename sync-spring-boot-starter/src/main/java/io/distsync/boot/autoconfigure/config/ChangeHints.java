@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the likely misspellings in a change that the writer has accepted. */
+/** Finds the parts of an accepted change that may not have the intended effect. */
 record ChangeHints(BindingPolicy policy) {
 
     private static final Pattern ELEMENT = Pattern.compile("(.+?)\\[\\d+].*");
@@ -20,10 +20,19 @@ record ChangeHints(BindingPolicy policy) {
     }
 
     List<String> unboundKeys(ConfigSnapshot before, ConfigDocument next) {
-        List<ConfigDocument> documents = before.documents().stream()
+        return policy.unboundKeys(next.profile(), with(before, next));
+    }
+
+    List<String> restartRequired(ConfigSnapshot before, ConfigDocument next) {
+        return policy.sources().profiles().contains(next.profile())
+                ? policy.binder().restartRequired(with(before, next))
+                : List.of();
+    }
+
+    private static ConfigSnapshot with(ConfigSnapshot before, ConfigDocument next) {
+        return new ConfigSnapshot(before.documents().stream()
                 .map(document -> document.profile().equals(next.profile()) ? next : document)
-                .toList();
-        return policy.unboundKeys(next.profile(), new ConfigSnapshot(documents));
+                .toList());
     }
 
     /** @param removed the names that the change removes from the document */

@@ -49,7 +49,6 @@ final class ConfigImport {
     /** Part of the stored format of {@link SyncConfig}. */
     private static final String TOPIC_PREFIX = "config:";
 
-    private final ConfigurableEnvironment environment;
     private final StartupBackend startup;
     private final SyncConfigProperties properties;
     private final String application;
@@ -74,7 +73,6 @@ final class ConfigImport {
         Binder binder = Binder.get(environment);
         String name = marker.location().getNonPrefixedValue(ImportResolver.PREFIX);
         String[] active = environment.getActiveProfiles();
-        this.environment = environment;
         this.startup = startup;
         this.properties = binder.bindOrCreate(SyncConfigProperties.PREFIX, SyncConfigProperties.class);
         this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
@@ -150,7 +148,7 @@ final class ConfigImport {
      * restore, the documents come from its file. A failure waits for {@link #failUnlessReadAgain}, because a bean such as a
      * service connection may lead to another store than the properties.
      */
-    void load() {
+    void load(ConfigurableEnvironment environment) {
         EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
         Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
         try {
@@ -165,6 +163,15 @@ final class ConfigImport {
         }
         sources.install(LogLevels.without(loaded));
         earlyReads.start();
+    }
+
+    /**
+     * Continues with the environment of the context. Spring Boot copies the sources into a new environment after
+     * {@link #load} if a property has changed the type of the application.
+     */
+    void moveTo(ConfigurableEnvironment environment) {
+        sources.moveTo(environment.getPropertySources());
+        startup.moveTo(environment);
     }
 
     /** Throws the failure of {@link #load}, unless {@link #catchUp} will read through a bean. Creates no bean. */

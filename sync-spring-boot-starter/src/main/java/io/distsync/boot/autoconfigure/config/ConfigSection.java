@@ -109,6 +109,10 @@ final class ConfigSection implements StatusSection, StoreResetListener, StoredNo
         if (!lost.isEmpty()) {
             details.put("lostVersions", lost);
         }
+        List<String> restartRequired = live.restartRequired();
+        if (!restartRequired.isEmpty()) {
+            details.put("restartRequired", restartRequired.stream().limit(limit).toList());
+        }
         List<String> ignored = live.ignoredKeys();
         if (!ignored.isEmpty()) {
             details.put("ignoredKeyCount", ignored.size());

@@ -1,9 +1,11 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,6 @@ final class DocumentSources {
 
     /* Threads. The monitor guards the maps and the changes of the environment. It is never held while a value is read. */
 
-    private final MutablePropertySources environment;
     private final String marker;
     private final String namePrefix;
     private final KeyRule keys;
@@ -39,6 +40,10 @@ final class DocumentSources {
 
     private final Map<String, DocumentSource.Wrapper> wrappers = new HashMap<>();
 
+    /** The environments of related contexts, which hold copies of the sources. */
+    private final Set<MutablePropertySources> mirrors = new HashSet<>();
+
+    private MutablePropertySources environment;
     private volatile ConfigSnapshot installed;
 
     DocumentSources(
@@ -66,6 +71,34 @@ final class DocumentSources {
         return installed.profiles();
     }
 
+    synchronized void moveTo(MutablePropertySources actual) {
+        if (!actual.contains(marker)) {
+            throw new SyncConfigurationException(
+                    "The environment of the context lacks the property source \"" + marker
+                            + "\", so no stored value would reach it.",
+                    "Pass your environment to SpringApplication.setEnvironment, or merge the original environment into it.");
+        }
+        environment = actual;
+    }
+
+    synchronized void addMirror(MutablePropertySources mirror) {
+        if (!mirror.equals(environment) && mirrors.add(mirror)) {
+            placed.values().forEach(source -> copy(source, mirror));
+        }
+    }
+
+    synchronized void removeMirror(MutablePropertySources mirror) {
+        mirrors.remove(mirror);
+    }
+
+    /** Keeps the wrapper of a library that only the related context has, because it may decrypt the values. */
+    private void copy(DocumentSource source, MutablePropertySources mirror) {
+        PropertySource<?> found = mirror.get(source.getName());
+        if (found instanceof DocumentSource || (found != null && !wrappers.isEmpty())) {
+            mirror.replace(source.getName(), source);
+        }
+    }
+
     synchronized void install(ConfigSnapshot snapshot) {
         adoptWrappers();
         for (ConfigDocument document : snapshot.documents()) {
@@ -91,16 +124,16 @@ final class DocumentSources {
         DocumentSource source = source(document);
         environment.replace(source.getName(), source);
         placed.put(document.profile(), source);
+        mirrors.forEach(mirror -> copy(source, mirror));
     }
 
     /** Takes over the wrapper of each library once. Jasypt wraps the new sources again after some events. */
-    @SuppressWarnings("ReferenceEquality") // Sources with the same name are equal.
     private void adoptWrappers() {
         for (ConfigDocument document : installed.documents()) {
             DocumentSource own = Objects.requireNonNull(placed.get(document.profile()));
             PropertySource<?> found = environment.get(own.getName());
             DocumentSource.Wrapper known = wrappers.get(document.profile());
-            if (found != null && found != own && (known == null || !known.includes(found))) {
+            if (found != null && !(found instanceof DocumentSource) && (known == null || !known.includes(found))) {
                 wrappers.put(document.profile(), new DocumentSource.Wrapper(found, own));
                 place(document);
             }

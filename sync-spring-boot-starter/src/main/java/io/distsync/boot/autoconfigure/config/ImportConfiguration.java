@@ -24,6 +24,8 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.GenericApplicationListener;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Keeps the imported documents current, and makes them available to operators. */
@@ -39,9 +41,23 @@ class ImportConfiguration {
     }
 
     @Bean
+    static AnnotatedBeans syncConfigAnnotatedBeans(ConfigurableApplicationContext context, ConfigImport imported) {
+        AnnotatedBeans annotated = new AnnotatedBeans(context.getBeanFactory(), imported.sources());
+        context.addApplicationListener(GenericApplicationListener.forEventType(ContextRefreshedEvent.class, event -> {
+            if (context.equals(event.getApplicationContext())) {
+                annotated.markStarted();
+            }
+        }));
+        return annotated;
+    }
+
+    @Bean
     static StartupValidator syncConfigStartupValidator(
-            ConfigurableApplicationContext context, ConfigImport imported, BeanOrigins origins) {
-        return new StartupValidator(context, imported, origins);
+            ConfigurableApplicationContext context,
+            ConfigImport imported,
+            BeanOrigins origins,
+            AnnotatedBeans annotated) {
+        return new StartupValidator(context, imported, origins, annotated);
     }
 
     @Bean

@@ -7,6 +7,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.aot.AbstractAotProcessor;
@@ -51,12 +52,17 @@ final class ImportListener implements ApplicationListener<ApplicationEnvironment
                 markers.get(0),
                 event.getBootstrapContext().getOrElse(Codec.class, null));
         if (!SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
-            imported.load();
+            imported.load(environment);
         }
         event.getBootstrapContext().addCloseListener(closed -> register(imported, closed.getApplicationContext()));
     }
 
     private static void register(ConfigImport imported, ConfigurableApplicationContext context) {
+
+        // A merged environment would read the original one through the source that Spring Boot has attached.
+        ConfigurationPropertySources.attach(context.getEnvironment());
+        imported.moveTo(context.getEnvironment());
+        context.addApplicationListener(new RelatedContexts(context, imported));
         context.addBeanFactoryPostProcessor(imported::failUnlessReadAgain);
         context.addApplicationListener(GenericApplicationListener.forEventType(
                 ApplicationFailedEvent.class, failed -> imported.explain(failed.getException())));

@@ -21,6 +21,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.PlaceholderConfigurerSupport;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.expression.StandardBeanExpressionResolver;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -39,6 +40,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
 final class InjectedValues {
 
     private final List<Point> points = new ArrayList<>();
+    private final List<PlaceholderUse> injectedOnce = new ArrayList<>();
     private final SimpleTypeConverter converter = new SimpleTypeConverter();
     private final PropertyPlaceholderHelper placeholders;
 
@@ -55,7 +57,11 @@ final class InjectedValues {
     }
 
     InjectedValues(ConfigurableListableBeanFactory beans) {
-        DeclaredBean.findAll(beans).forEach(this::collect);
+        for (DeclaredBean bean : DeclaredBean.findAll(beans)) {
+            int first = points.size();
+            collect(bean);
+            addInjectedOnce(bean, points.subList(first, points.size()));
+        }
         converter.setConversionService(BindRules.conversionServiceBean(beans).orElseGet(beans::getConversionService));
         beans.copyRegisteredEditorsTo(converter);
         placeholders = requiresValues(beans) ? Placeholders.STRICT : Placeholders.LENIENT;
@@ -68,6 +74,19 @@ final class InjectedValues {
             return false;
         } catch (IllegalArgumentException e) {
             return beans.getBeanNamesForType(PlaceholderConfigurerSupport.class, false, false).length == 1;
+        }
+    }
+
+    /** Other scopes and {@code LiveProperties} create new instances, which receive the current values. */
+    private void addInjectedOnce(DeclaredBean bean, List<Point> own) {
+        for (Point point : own) {
+            if (bean.definition().isSingleton()
+                    && AnnotatedBeans.isOfApplication(point.owner())
+                    && bean.annotation(ConfigurationProperties.class) == null) {
+                String description = AnnotationUse.keysOf(point.text()) + ": @Value in "
+                        + point.owner().getName();
+                injectedOnce.add(new PlaceholderUse(description, bean.name(), point.text(), null));
+            }
         }
     }
 
@@ -110,6 +129,16 @@ final class InjectedValues {
 
     private static @Nullable Value valueOf(AnnotatedElement element) {
         return AnnotatedElementUtils.getMergedAnnotation(element, Value.class);
+    }
+
+    /** Returns the annotations that keep their values until a restart. */
+    List<PlaceholderUse> injectedOnce() {
+        return injectedOnce;
+    }
+
+    /** Returns a parser that treats a missing value as the container does. */
+    PropertyPlaceholderHelper placeholders() {
+        return placeholders;
     }
 
     /** Returns the texts of the annotations. */

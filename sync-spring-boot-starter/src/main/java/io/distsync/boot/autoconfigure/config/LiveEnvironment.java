@@ -50,7 +50,10 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
 
     /** @param objects the objects by bean name. One that is first needed after the binding is added later. */
     private record Bindings(
-            PropertiesBinder.Result result, ConcurrentMap<String, Object> objects, List<String> ignoredKeys) {
+            PropertiesBinder.Result result,
+            ConcurrentMap<String, Object> objects,
+            List<String> ignoredKeys,
+            List<String> restartRequired) {
 
         ConfigSnapshot snapshot() {
             return result.snapshot();
@@ -73,6 +76,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         PropertiesBinder.Result result = binder.bind(snapshot);
         ConcurrentMap<String, Object> objects = new ConcurrentHashMap<>();
         followed.forEach((name, bean) -> objects.put(name, bean.objectFor(result)));
+        ConfigSnapshot previous = sources.installed();
         imported.install(snapshot);
         binder.installed(result);
         first.compareAndSet(null, result);
@@ -86,7 +90,8 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
                             snapshot,
                             ignored.get(0));
         }
-        Bindings next = new Bindings(result, objects, ignored);
+        List<String> restartRequired = binder.changes().apply(previous, snapshot);
+        Bindings next = new Bindings(result, objects, ignored, restartRequired);
         current = next;
         return next;
     }
@@ -106,6 +111,11 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
 
     List<String> ignoredKeys() {
         return current().ignoredKeys();
+    }
+
+    /** Describes the annotations that keep other values than the environment has. */
+    List<String> restartRequired() {
+        return current().restartRequired();
     }
 
     Subscription onChange(Consumer<ConfigSnapshot> listener) {

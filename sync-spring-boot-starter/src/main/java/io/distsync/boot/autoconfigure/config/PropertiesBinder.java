@@ -44,6 +44,8 @@ final class PropertiesBinder {
     private final List<PropertiesType> all;
     private final List<TypeBinder> binders;
     private final InjectedValues injected;
+    private final AnnotationValidator annotations;
+    private final AnnotationChanges changes;
     private final Preview preview;
     private final EarlyChecks early;
     private final BindInputs recorder;
@@ -56,23 +58,32 @@ final class PropertiesBinder {
     /**
      * @param objects the new objects of the plain types, by bean name
      * @param inputs what the binding of each type has read, by bean name
+     * @param doubts the values that cannot be validated. Only a writer refuses them.
      */
     record Result(
             ConfigSnapshot snapshot,
             Map<String, Object> objects,
             Map<String, List<String>> inputs,
-            List<String> problems) {}
+            List<String> problems,
+            List<String> doubts) {}
 
     /** A new object, with what its binding has read. */
     record Instance(ConfigSnapshot snapshot, Object object, List<String> inputs) {}
 
-    PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources, BeanOrigins origins) {
+    PropertiesBinder(
+            ConfigurableApplicationContext context,
+            DocumentSources sources,
+            BeanOrigins origins,
+            AnnotatedBeans annotated) {
         this.origins = origins;
         this.context = context;
         this.sources = sources;
         this.rules = new BindRules(context);
         this.all = PropertiesType.findAll(context.getBeanFactory());
         this.injected = new InjectedValues(context.getBeanFactory());
+        this.annotations = new AnnotationValidator(
+                context.getBeanFactory(), annotated, sources, newPreview(), injected.placeholders());
+        this.changes = new AnnotationChanges(annotated, injected.injectedOnce(), sources, newPreview());
         this.preview = newPreview();
         this.early = new EarlyChecks(sources, preview);
         this.recorder = new BindInputs(preview);
@@ -119,7 +130,7 @@ final class PropertiesBinder {
 
     Result tryBind(ConfigSnapshot candidate) {
         return exclusively(() -> early.placeholderProblem(candidate)
-                .map(problem -> new Result(candidate, Map.of(), Map.of(), List.of(problem)))
+                .map(problem -> new Result(candidate, Map.of(), Map.of(), List.of(problem), List.of()))
                 .orElseGet(() -> preview.with(sources.preview(candidate), () -> bindPreview(candidate))));
     }
 
@@ -147,7 +158,11 @@ final class PropertiesBinder {
             }
         }
         problems.addAll(injected.problems(preview));
-        return new Result(candidate, objects, inputs, List.copyOf(problems));
+        List<String> doubts = new ArrayList<>();
+        annotations
+                .problems(candidate)
+                .forEach(problem -> (problem.certain() ? problems : doubts).add(problem.description()));
+        return new Result(candidate, objects, inputs, List.copyOf(problems), doubts);
     }
 
     /** Returns a new object if the type is plain. It calls no factory method and no callback. */
@@ -287,7 +302,7 @@ final class PropertiesBinder {
     }
 
     /**
-     * Returns the keys of a profile's document that no type, {@code @Value}, placeholder or logger of this node reads. For
+     * Returns the keys of a profile's document that no type, annotation, placeholder or logger of this node reads. For
      * an inactive profile, these are all keys. The candidate may be invalid.
      */
     List<String> unboundKeys(String profile, ConfigSnapshot candidate) {
@@ -305,6 +320,17 @@ final class PropertiesBinder {
             }
             return keys;
         });
+    }
+
+    AnnotationChanges changes() {
+        return changes;
+    }
+
+    /** Describes the annotations that would not follow the candidate, which may be invalid. */
+    List<String> restartRequired(ConfigSnapshot candidate) {
+        return exclusively(() -> early.placeholderProblem(candidate)).isPresent()
+                ? List.of()
+                : changes.restartRequired(candidate);
     }
 
     /** Returns the names that a source defines as a list or as a single value. */
@@ -338,6 +364,7 @@ final class PropertiesBinder {
         }
         LogLevels.Settings.bind(preview.adapters(), placeholders, used);
         injected.texts().forEach(used::addPlaceholdersOf);
+        changes.uses().map(PlaceholderUse::text).forEach(used::addPlaceholdersOf);
         preview.localPlaceholders().forEach(used::addPlaceholdersOf);
         return used;
     }

@@ -22,14 +22,18 @@ final class StartupBackend {
     /** Bounds the start if the JVM never stops loading classes. */
     private static final Duration MAX_CLASS_LOADING = Duration.ofSeconds(30);
 
-    private final ConfigurableEnvironment environment;
     private final @Nullable ClassLoader classLoader;
     private final SyncModeProvider mode;
+    private ConfigurableEnvironment environment;
 
     StartupBackend(ConfigurableEnvironment environment, @Nullable ClassLoader classLoader) {
         this.environment = environment;
         this.classLoader = classLoader;
         this.mode = SyncModeProvider.of(environment, classLoader);
+    }
+
+    void moveTo(ConfigurableEnvironment actual) {
+        environment = actual;
     }
 
     /** Passes a backend that can read the topic to the reader, and closes it afterwards. */

@@ -22,13 +22,19 @@ final class StartupValidator
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean creating = new AtomicBoolean();
     private final ConfigImport imported;
+    private final AnnotatedBeans annotated;
     private final ConfigurableListableBeanFactory beans;
     private final SingletonSupplier<PropertiesBinder> binder;
 
-    StartupValidator(ConfigurableApplicationContext context, ConfigImport imported, BeanOrigins origins) {
+    StartupValidator(
+            ConfigurableApplicationContext context,
+            ConfigImport imported,
+            BeanOrigins origins,
+            AnnotatedBeans annotated) {
+        this.annotated = annotated;
         this.imported = imported;
         this.beans = context.getBeanFactory();
-        this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources(), origins));
+        this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources(), origins, annotated));
     }
 
     /** Runs first in a web application, whose server and filters precede {@link #initialize}. */
@@ -87,8 +93,10 @@ final class StartupValidator
 
     private void validateOnce() {
         if (!started.get() && started.compareAndSet(false, true)) {
+            annotated.scan();
             imported.catchUp(beans, binder.obtain());
             imported.validate(binder.obtain());
+            annotated.markValidated();
             if (imported.foundStoreUnreachable()) {
                 beans.registerSingleton(StoreOrigin.UNREACHABLE_BEAN, new Object());
             }

@@ -157,6 +157,7 @@ final class SyncConfigEndpoint {
         body.put("document", describer.describe(next, security));
         body.put("difference", describer.describeDifference(current, next, change.assignedKeys(), security));
         body.put("overridden", applied.overridden());
+        body.put("restartRequired", hints.restartRequired(before, next));
         body.put("unbound", hints.unboundKeys(before, next));
         body.put("warnings", hints.warnings(before, next, request.removed()));
         return new WebEndpointResponse<>(body);

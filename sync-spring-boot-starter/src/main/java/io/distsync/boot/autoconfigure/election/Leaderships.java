@@ -7,6 +7,7 @@ import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.SyncElections;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -144,7 +145,10 @@ final class Leaderships implements SmartLifecycle {
     /** Stops without blocking, so that the timeout of the shutdown phase limits the wait for running calls. */
     @Override
     public void stop(Runnable callback) {
-        var unused = leave().whenComplete((done, failure) -> callback.run());
+        ShutdownDeadline.whenOver(
+                leave(),
+                () -> !ShutdownDeadline.isOverdue() || !calls.whenEnded().isDone(),
+                callback);
     }
 
     /** Leaves the elections in parallel, because each waits for the application and for the store. */
@@ -159,12 +163,8 @@ final class Leaderships implements SmartLifecycle {
     }
 
     private static CompletableFuture<Void> leaveAsync(Participation participation) {
-        return CompletableFuture.runAsync(participation::leave, task -> {
-            Thread thread = new Thread(
-                    task, "distsync-leaving-" + participation.candidacy().election());
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return ShutdownDeadline.fork(
+                "distsync-leaving-" + participation.candidacy().election(), participation::leave);
     }
 
     @Override

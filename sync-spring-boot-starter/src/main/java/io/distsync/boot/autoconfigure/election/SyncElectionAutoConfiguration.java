@@ -7,6 +7,8 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.SyncElections;
 import org.springframework.beans.factory.BeanFactory;
@@ -35,6 +37,18 @@ public final class SyncElectionAutoConfiguration {
                 LeaderOnly.class,
                 (described, method, annotation) -> LeaderMethod.of(
                         described, method, annotation, text -> String.valueOf(beans.resolveEmbeddedValue(text))));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationCheck<LeaderOnly> syncLeaderCheck() {
+        return AnnotationCheck.of(
+                LeaderOnly.class,
+                candidate -> LeaderMethod.of(
+                        InterceptedMethod.of(LeaderOnly.class, candidate.method(), candidate.beanType()),
+                        candidate.method(),
+                        candidate.annotation(),
+                        candidate::resolve));
     }
 
     @Bean

@@ -26,6 +26,12 @@ enum EventMeter implements DocumentedMeter {
             "Distance from the checkpoint of a rebuild to the last event; NaN without a rebuild",
             EventMeters.STORE,
             EventMeters.PROJECTION),
+    STALLED(
+            "sync.projection.stalled",
+            "seconds",
+            "Time for which events have waited without progress of the projection or event handler",
+            EventMeters.STORE,
+            EventMeters.PROJECTION),
     STATE(
             "sync.projection.state",
             null,

@@ -9,9 +9,10 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** Registers the gauges of the {@link EventStore} and {@link EventConsumer} beans. Mocks have no name and get no gauges. */
+/** Registers the gauges of the {@link EventStore} and {@link EventConsumer} beans, and of the other consumers of those stores. Mocks have no name and get no gauges. */
 final class EventMeters implements MeterBinder {
 
     static final MeterTag STORE = MeterTag.any("store");
@@ -29,7 +30,10 @@ final class EventMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         stores.stream().filter(store -> store.name() != null).forEach(store -> bind(store, registry));
-        projections.stream()
+        Stream<EventConsumer> defined = stores.stream()
+                .flatMap(store -> Stream.concat(store.projections().stream(), store.handlers().stream()));
+        Stream.concat(projections.stream(), defined)
+                .distinct()
                 .filter(projection -> projection.name() != null)
                 .forEach(projection -> bind(projection, registry));
     }
@@ -56,6 +60,10 @@ final class EventMeters implements MeterBinder {
         values.forEach((meter, value) -> meter.gauge(projection, each -> value.applyAsDouble(each.status()))
                 .tags(tags)
                 .register(registry));
+        EventMeter.STALLED
+                .gauge(projection, each -> each.timeWithoutProgress().toMillis() / 1000.0)
+                .tags(tags)
+                .register(registry);
         for (ProjectionStatus.State state : ProjectionStatus.State.values()) {
             EventMeter.STATE
                     .gauge(projection, each -> each.status().state() == state ? 1 : 0)

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
+import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventConsumer;
@@ -8,6 +9,7 @@ import io.distsync.event.EventProcessing;
 import io.distsync.event.EventStore;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus.Generation;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.version.Version;
@@ -28,7 +30,7 @@ import org.springframework.context.SmartLifecycle;
  * Starts the {@link Projection} and {@link EventHandler} beans after all beans exist, so database migrations have run. Stops all consumers and
  * subscriptions of the {@link EventStore} beans before the container destroys any bean, and continues them on a restart.
  */
-final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, StoreResetListener {
+final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, DisposableBean, StoreResetListener {
 
     /** Precedes the web server, whose requests may wait for a projection. */
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
@@ -75,7 +77,7 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
 
     @Override
     public void stop(Runnable callback) {
-        var unused = suspend().whenComplete((ignored, failure) -> callback.run());
+        ShutdownDeadline.whenOver(suspend(), this::isBusy, callback);
     }
 
     /** Interrupts the handlers that have outlasted the shutdown phase, because their beans are destroyed next. */
@@ -83,7 +85,16 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
     public void destroy() {
         CompletableFuture<Void> stopped = suspend();
         work.forEach(EventProcessing::interrupt);
-        CloseAwaiter.await(stopped);
+        CloseAwaiter.awaitHandOver(stopped, CloseAwaiter.STORE_TIMEOUT, this::isBusy);
+    }
+
+    private boolean isBusy() {
+        return work.stream().anyMatch(EventProcessing::isBusy);
+    }
+
+    @Override
+    public boolean hasWork() {
+        return work.stream().anyMatch(EventProcessing::hasSharedConsumers);
     }
 
     private CompletableFuture<Void> suspend() {

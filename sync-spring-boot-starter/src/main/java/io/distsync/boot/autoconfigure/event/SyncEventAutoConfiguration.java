@@ -35,12 +35,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 public final class SyncEventAutoConfiguration {
 
     @Bean
-    ProjectionLifecycle syncProjectionLifecycle(
-            ObjectProvider<EventConsumer> projections,
-            ObjectProvider<SyncElections> elections,
-            ApplicationContext context) {
+    ProjectionLifecycle syncProjectionLifecycle(ObjectProvider<SyncElections> elections, ApplicationContext context) {
+
         return new ProjectionLifecycle(
-                projections.orderedStream().toList(),
+                ConsumerBeans.in(context),
                 elections,
                 Stream.of(EventStore.class, EventConsumer.class)
                         .flatMap(type -> context.getBeansOfType(type, false, true).values().stream()));

@@ -1,21 +1,72 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.boot.SyncJob;
 import io.distsync.boot.internal.method.JobCall;
-import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.Pointcuts;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.Ordered;
 
-/** The innermost advice of a job's method. */
+/** The innermost advice of a job's method. It joins a proxy that exists for other advice, and never causes one. */
 final class BodyInterceptor implements MethodInterceptor {
 
-    static boolean isIn(Advised proxy) {
-        return Arrays.stream(proxy.getAdvisors()).anyMatch(advisor -> advisor.getAdvice() instanceof BodyInterceptor);
+    private static final Advisor ADVISOR = new DefaultPointcutAdvisor(
+            Pointcuts.union(
+                    new AnnotationMatchingPointcut(null, SyncJob.class, true),
+                    new AnnotationMatchingPointcut(null, SyncJob.List.class, true)),
+            new BodyInterceptor());
+
+    /** Returns the proxies of a bean, outermost first. */
+    static List<Advised> proxiesOf(Object bean) {
+        return Stream.iterate(bean, Advised.class::isInstance, AopProxyUtils::getSingletonTarget)
+                .map(Advised.class::cast)
+                .toList();
+    }
+
+    /** Adds the interceptor to the innermost proxy unless that is frozen, and returns whether that proxy has it. */
+    static synchronized boolean addTo(List<Advised> proxies) {
+        if (proxies.isEmpty()) {
+            return false;
+        }
+        Advised innermost = proxies.get(proxies.size() - 1);
+        if (innermost.indexOf(ADVISOR) < 0 && !innermost.isFrozen()) {
+            innermost.addAdvisor(ADVISOR);
+        }
+        return innermost.indexOf(ADVISOR) >= 0;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         return JobCall.intercept(invocation);
+    }
+
+    /** Adds the interceptor before other threads use the proxy, and before the application's post-processors can hide it. */
+    static final class PostProcessor implements BeanPostProcessor, Ordered {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String beanName) {
+            if (bean instanceof Advised
+                    && !(bean instanceof AopInfrastructureBean)
+                    && AopUtils.canApply(ADVISOR, AopProxyUtils.ultimateTargetClass(bean))) {
+                addTo(proxiesOf(bean));
+            }
+            return bean;
+        }
+
+        @Override
+        public int getOrder() {
+            return Ordered.LOWEST_PRECEDENCE;
+        }
     }
 }

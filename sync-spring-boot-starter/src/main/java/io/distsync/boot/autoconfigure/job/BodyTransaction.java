@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.boot.internal.method.JobResult;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
@@ -40,14 +41,17 @@ final class BodyTransaction implements MethodInterceptor {
         if (!uncommitted || transactions == null) {
             return body.proceed();
         }
+        Object result;
         try {
-            body.proceed();
+            result = body.proceed();
         } catch (Throwable e) {
             transactions.rollBack();
             throw e;
         }
-        transactions.finishBeforeCommit(run);
-        return null;
+        if (!JobResult.isAsynchronous(result)) {
+            transactions.finishBeforeCommit(run);
+        }
+        return result;
     }
 
     private void onCommit() {
@@ -58,7 +62,8 @@ final class BodyTransaction implements MethodInterceptor {
                     .log(
                             "Job '{}' runs at least once, because its transaction cannot finish the run; a crash after the commit"
                                     + " repeats the work. Make the work idempotent, or use sync.mode=jdbc and a read-write"
-                                    + " transaction on the store's database, with a JDBC or JPA transaction manager bean",
+                                    + " transaction on the store's database, with a JDBC or JPA transaction manager bean"
+                                    + " and a method that returns no asynchronous result",
                             run.job());
         }
     }

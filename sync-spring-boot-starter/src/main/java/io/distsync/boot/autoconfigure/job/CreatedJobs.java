@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.job;
 
-import io.distsync.boot.SyncJob;
 import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -17,9 +16,14 @@ import org.springframework.util.ClassUtils;
 /** Reports the jobs of each bean that is created, because its declared type may not have shown them. Thread-safe. */
 final class CreatedJobs implements BeanPostProcessor {
 
-    private final Map<Class<?>, Map<Method, SyncJob>> methods = new ConcurrentHashMap<>();
+    private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
     private final List<Created> pending = new ArrayList<>();
-    private BeanMethods.@Nullable Visitor<SyncJob> visitor;
+    private @Nullable Visitor visitor;
+
+    /** Receives a method with jobs, and the class of its bean behind all proxies. */
+    interface Visitor {
+        void visit(String beanName, Class<?> type, Method method);
+    }
 
     private record Created(String beanName, Class<?> type) {}
 
@@ -36,7 +40,7 @@ final class CreatedJobs implements BeanPostProcessor {
     }
 
     /** Visits the jobs of the beans that were created so far, and from now on those of each new bean. */
-    void reportTo(BeanMethods.Visitor<SyncJob> receiver) {
+    void reportTo(Visitor receiver) {
         List<Created> earlier;
         synchronized (this) {
             visitor = receiver;
@@ -47,7 +51,7 @@ final class CreatedJobs implements BeanPostProcessor {
     }
 
     private void report(Created bean) {
-        BeanMethods.Visitor<SyncJob> receiver;
+        Visitor receiver;
         synchronized (this) { // The receiver can create beans, so it runs without the lock.
             receiver = visitor;
             if (receiver == null) {
@@ -55,10 +59,14 @@ final class CreatedJobs implements BeanPostProcessor {
                 return;
             }
         }
-        jobsOf(bean.type()).forEach((method, job) -> receiver.visit(bean.beanName(), bean.type(), method, job));
+        jobsOf(bean.type()).forEach(method -> receiver.visit(bean.beanName(), bean.type(), method));
     }
 
-    private Map<Method, SyncJob> jobsOf(Class<?> type) {
-        return methods.computeIfAbsent(type, key -> BeanMethods.of(key, SyncJob.class));
+    private List<Method> jobsOf(Class<?> type) {
+        return methods.computeIfAbsent(
+                type,
+                key -> JobMethod.ANNOTATIONS.stream()
+                        .flatMap(annotation -> BeanMethods.of(key, annotation).keySet().stream())
+                        .toList());
     }
 }

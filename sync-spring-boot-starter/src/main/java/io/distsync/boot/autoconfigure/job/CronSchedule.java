@@ -2,7 +2,9 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.job.JobSchedule;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
@@ -30,6 +32,7 @@ final class CronSchedule {
     private static final int DAY_OF_MONTH = 3;
     private static final int DAY_OF_WEEK = 5;
     private static final int HOURS_PER_DAY = 24;
+    private static final int MAX_DAYS_PER_MONTH = 31;
 
     private final String text;
     private final List<String> fields;
@@ -90,10 +93,10 @@ final class CronSchedule {
             from = resumeAfter(previous);
         }
         ZoneOffsetTransition transition = rules.nextTransition(after);
-        LocalDateTime due = cron.next(from);
+        LocalDateTime due = nextLocal(from);
         while (due != null && transition != null && !due.isBefore(transition.getDateTimeBefore())) {
             boolean inGap = due.isBefore(transition.getDateTimeAfter());
-            due = cron.next(resumeAfter(transition));
+            due = nextLocal(resumeAfter(transition));
             if (inGap && !continuesRhythm(due, transition)) {
                 return transition.getInstant();
             }
@@ -101,6 +104,22 @@ final class CronSchedule {
             transition = rules.nextTransition(transition.getInstant());
         }
         return due == null ? null : due.toInstant(offset);
+    }
+
+    /**
+     * Spring's nearest weekday depends on the start of the search: from Sunday the 2nd, {@code 1W} skips Monday the 3rd. Such a
+     * search therefore always starts with the month.
+     */
+    private @Nullable LocalDateTime nextLocal(LocalDateTime after) {
+        if (fields.size() <= DAY_OF_MONTH || !fields.get(DAY_OF_MONTH).contains("W")) {
+            return cron.next(after);
+        }
+        LocalDate date = after.toLocalDate();
+        LocalDateTime due = cron.next(date.withDayOfMonth(1).atStartOfDay().minusNanos(1));
+        for (int day = 0; day < MAX_DAYS_PER_MONTH && due != null && !due.isAfter(after); day++) {
+            due = cron.next(due.toLocalDate().equals(date) ? after : due.with(LocalTime.MAX));
+        }
+        return due;
     }
 
     /** Returns the local time after which due times count once the transition has happened. */

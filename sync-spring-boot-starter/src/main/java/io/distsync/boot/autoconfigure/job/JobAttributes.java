@@ -1,7 +1,10 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.boot.SyncJob;
+import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.BackendDetails;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
@@ -11,7 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -21,12 +26,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringValueResolver;
 
 /** Resolves the attributes of a {@link SyncJob} annotation. Each failure names the method and the attribute. */
 record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver placeholders, Defaults defaults) {
 
     private static final Logger log = LoggerFactory.getLogger(JobAttributes.class);
+
+    /** The attributes that follow live configuration. Under a new name, a job would run twice until all nodes have that name. */
+    static final Set<String> LIVE = Set.of(
+            "cron",
+            "zone",
+            "fixedRateString",
+            "fixedDelayString",
+            "initialDelayString",
+            "maxCatchUpAge",
+            "retryDelay",
+            "timeLimit",
+            "lease");
 
     private static final String DISABLED = "-";
     private static final int MAX_NAME_LENGTH = 500;
@@ -36,7 +54,13 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
      *
      * @param clustered whether other processes can use the same store
      */
-    record Defaults(SyncJobsProperties properties, ZoneId jvmZone, boolean clustered) {}
+    record Defaults(SyncJobsProperties properties, ZoneId jvmZone, boolean clustered) {
+
+        static Defaults of(SyncJobsProperties properties, ActiveService active) {
+            boolean single = BackendDetails.declares(active.service().status().backend(), BackendInfo.SINGLE_PROCESS);
+            return new Defaults(properties, ZoneId.systemDefault(), !single);
+        }
+    }
 
     String name() {
         return read("name", job.name(), name -> {
@@ -58,10 +82,14 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
                 Stream.of(cron, rate, delay).filter(text -> !text.isEmpty()).count();
         if (schedules != 1) {
             throw method.invalid(
-                    "has " + schedules + " schedules.", "Set exactly one of cron, fixedRate and fixedDelay.");
+                    "has " + schedules + " schedules.",
+                    "Set exactly one of cron, fixedRate and fixedDelay, or cron = SyncJob.MANUAL. Use @Scheduled for one call after each start.");
         }
         if (Stream.of(cron, rate, delay).anyMatch(DISABLED::equals)) {
             return null;
+        }
+        if (Stream.of(cron, rate, delay).anyMatch(SyncJob.MANUAL::equals)) {
+            return JobSchedule.manual();
         }
         if (!cron.isEmpty()) {
             if (!initialDelay.isEmpty()) {
@@ -72,16 +100,18 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
         JobSchedule periodic = rate.isEmpty()
                 ? read("fixedDelay", delay, text -> JobSchedule.fixedDelay(duration(text)))
                 : read("fixedRate", rate, text -> JobSchedule.fixedRate(duration(text)));
-        return with(periodic, "initialDelay", initialDelay, JobSchedule::withInitialDelay);
+        return initialDelay.startsWith("-")
+                ? periodic
+                : with(periodic, "initialDelay", initialDelay, JobSchedule::withInitialDelay);
     }
 
-    /** Returns the text of an attribute that has a numeric and a textual form. */
+    /** Returns the text of an attribute that has a numeric and a textual form. As in Spring, a negative number means none. */
     private String either(String attribute, long number, String text) {
         String resolved = read(attribute + "String", text, String::strip);
-        if (number != -1 && !resolved.isEmpty()) {
+        if (number >= 0 && !resolved.isEmpty()) {
             throw method.invalid("has both " + attribute + " and " + attribute + "String.", "Remove one of them.");
         }
-        return number == -1 ? resolved : String.valueOf(number);
+        return number < 0 ? resolved : String.valueOf(number);
     }
 
     private JobSchedule cron(String expression) {
@@ -93,18 +123,11 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
         CronSchedule cron = read("cron", expression, text -> {
             CronSchedule parsed = new CronSchedule(text, zone);
             if (parsed.next(now) == null) {
-                throw new IllegalArgumentException("no date matches it");
+                throw new IllegalArgumentException("no date matches it; use '-' to disable a job");
             }
             return parsed;
         });
-        if (cron.hasQuartzWeekdays()) {
-            LogEvent.JOBS_QUARTZ_WEEKDAYS
-                    .on(log)
-                    .log(
-                            "In the cron expression '{}' of {}, day 1 is Monday, but Quartz counts from Sunday. Use names such as MON",
-                            expression,
-                            method.place());
-        }
+
         if (declared != null || !defaults.clustered()) {
             return cron.toSchedule();
         }
@@ -115,6 +138,19 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
                     "Add zone = \"" + zone + "\" to the annotation, or set sync.jobs.zone=" + zone + " on all nodes.");
         }
         return new CronSchedule(expression, ZoneOffset.UTC).toSchedule();
+    }
+
+    void warnOfQuartzWeekdays() {
+        String expression = read("cron", job.cron(), String::strip);
+        if (CronExpression.isValidExpression(expression)
+                && new CronSchedule(expression, ZoneOffset.UTC).hasQuartzWeekdays()) {
+            LogEvent.JOBS_QUARTZ_WEEKDAYS
+                    .on(log)
+                    .log(
+                            "In the cron expression '{}' of {}, day 1 is Monday, but Quartz counts from Sunday. Use names such as MON",
+                            expression,
+                            method.place());
+        }
     }
 
     /** Also accepts the names of {@link TimeZone}, such as {@code PST}, as {@code @Scheduled} does. */
@@ -136,9 +172,17 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
         options = count(options, "catchUp", job.catchUp(), JobOptions::withCatchUp);
         options = count(options, "retries", job.retries(), JobOptions::withRetries);
         options = count(options, "repeats", job.repeats(), JobOptions::withRepeats);
+        options = with(options, "maxCatchUpAge", job.maxCatchUpAge(), JobOptions::withMaxCatchUpAge);
         options = with(options, "retryDelay", job.retryDelay(), JobOptions::withRetryDelay);
         options = with(options, "timeLimit", job.timeLimit(), JobOptions::withTimeLimit);
         return with(options, "lease", job.lease(), JobOptions::withLease);
+    }
+
+    /** Returns the resolved texts of the options, by which a change is detected. */
+    List<String> optionTexts() {
+        return Stream.of(job.maxCatchUpAge(), job.retryDelay(), job.timeLimit(), job.lease())
+                .map(text -> read("an option", text, String::strip))
+                .toList();
     }
 
     private <T> T count(T settings, String attribute, int value, BiFunction<T, Integer, T> setter) {

@@ -1,6 +1,10 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.boot.internal.BackgroundWork;
+import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.method.JobCall;
+import io.distsync.internal.concurrent.ShutdownDeadline;
+import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -12,24 +16,26 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Lets jobs run while the context runs. As with {@code @Scheduled}, the first run follows the start of all lifecycle beans. This
+ * Lets jobs run while the context runs. Scheduled runs wait for {@link Readiness}, but a runner can trigger a job. This
  * bean stops before the web server and the shard groups, so a running job keeps everything that it uses.
  */
-final class JobLifecycle implements SmartLifecycle, ApplicationListener<ApplicationContextEvent> {
+final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationListener<ApplicationContextEvent> {
 
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 128;
 
     private final SyncJobs jobs;
     private final ApplicationContext context;
+    private final Readiness readiness;
     private final boolean enabled;
     private volatile boolean running;
     private boolean refreshed;
     private boolean accepting;
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
-    JobLifecycle(SyncJobs jobs, ApplicationContext context, boolean enabled) {
+    JobLifecycle(SyncJobs jobs, ApplicationContext context, Readiness readiness, boolean enabled) {
         this.jobs = jobs;
         this.context = context;
+        this.readiness = readiness;
         this.enabled = enabled;
     }
 
@@ -38,8 +44,24 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         running = true;
         if (enabled && refreshed) {
             accepting = true;
-            jobs.start();
+            admit();
         }
+    }
+
+    private synchronized void admit() {
+        if (!accepting) {
+            return;
+        }
+        if (readiness.isReady()) {
+            jobs.start();
+        } else {
+            jobs.startOnRequest();
+        }
+    }
+
+    @Override
+    public boolean hasWork() {
+        return enabled && jobs.status().stream().anyMatch(JobStatus::local);
     }
 
     @Override
@@ -49,6 +71,7 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         }
         if (event instanceof ContextRefreshedEvent) {
             refreshed = true;
+            readiness.whenReady(this::admit);
             if (running) {
                 start();
             }
@@ -71,7 +94,7 @@ final class JobLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         if (JobCall.isActive()) { // A job that closes the application would wait for itself.
             callback.run();
         } else {
-            var unused = drained.whenComplete((result, failure) -> callback.run());
+            ShutdownDeadline.whenOver(drained, () -> true, callback);
         }
     }
 

@@ -1,39 +1,42 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.method.JobResult;
 import io.distsync.job.JobRun;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
+import java.util.HashSet;
 import java.util.List;
-import java.util.stream.Stream;
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.scope.ScopedObject;
+import java.util.Set;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationPredicates;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
 
 /** A {@link io.distsync.boot.SyncJob} method of a bean, whose signature and other annotations suit a job. */
 record JobMethod(String beanName, Class<?> beanType, Method method, InterceptedMethod described) {
 
+    /** The annotations that mark the method of a job. */
+    static final List<Class<? extends Annotation>> ANNOTATIONS = List.of(SyncJob.class, SyncJob.List.class);
+
     JobMethod {
-        if (method.getReturnType() != void.class || KotlinDetector.isSuspendingFunction(method)) {
-            throw described.invalid(
-                    "returns a value or suspends, but a run ends when its method returns.",
-                    "Change the return type to void, and wait in the method for any asynchronous work.");
-        }
-        if (method.getParameterCount() > 0
-                && !List.of(method.getParameterTypes()).equals(List.of(JobRun.class))) {
+        int parameters = method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
+        if (parameters > 1 || (parameters == 1 && method.getParameterTypes()[0] != JobRun.class)) {
             throw described.invalid(
                     "has parameters that a job cannot supply.", "Declare no parameter, or one of the type JobRun.");
         }
-        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC)) != 0) {
+        if (KotlinDetector.isSuspendingFunction(method)
+                && !ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", beanType.getClassLoader())) {
             throw described.invalid(
-                    "cannot be intercepted by the bean's proxy.", "Remove the private, final or static modifier.");
+                    "is a suspending function, which Spring calls through Reactor.",
+                    "Add the dependency org.jetbrains.kotlinx:kotlinx-coroutines-reactor.");
         }
         if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
                 || AnnotatedElementUtils.hasAnnotation(method, Schedules.class)) {
@@ -52,30 +55,29 @@ record JobMethod(String beanName, Class<?> beanType, Method method, InterceptedM
         }
     }
 
+    static JobMethod of(String beanName, Class<?> beanType, Method method) {
+        return new JobMethod(beanName, beanType, method, InterceptedMethod.of(SyncJob.class, method, beanType));
+    }
+
+    /**
+     * Returns the jobs of the nearest declaration of a method, which replace those that it inherits. A composed annotation gives
+     * way to a nearer one with the same name.
+     */
+    static List<SyncJob> jobsOf(Method method) {
+        Set<String> names = new HashSet<>();
+        return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream(SyncJob.class)
+                .filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex))
+                .filter(job -> names.add(job.getString("name")) || job.getDistance() == 0)
+                .map(MergedAnnotation::synthesize)
+                .toList();
+    }
+
     MergedAnnotations annotations() {
         return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
     }
 
-    /** Verifies that the proxy of the bean has the advice on which the job relies. */
-    void checkProxy(Object bean) {
-        if (!(bean instanceof Advised) || bean instanceof ScopedObject) {
-            return;
-        }
-        List<Advised> proxies = Stream.iterate(bean, Advised.class::isInstance, AopProxyUtils::getSingletonTarget)
-                .map(Advised.class::cast)
-                .toList();
-        if (!BodyInterceptor.isIn(proxies.get(proxies.size() - 1))) {
-            throw described.invalid(
-                    "belongs to a proxy that hides whether the method has run.",
-                    "Move the method to an ordinary bean, which can call this one.");
-        }
-        if (annotations().isPresent(FormerLock.SCHEDULER_LOCK)
-                && proxies.stream()
-                        .flatMap(proxy -> Stream.of(proxy.getAdvisors()))
-                        .noneMatch(advisor -> advisor.getClass().getName().startsWith("net.javacrumbs.shedlock."))) {
-            throw described.invalid(
-                    "has @SchedulerLock, but ShedLock does not intercept it, so old nodes would not be excluded.",
-                    "Use @EnableSchedulerLock with the intercept mode PROXY_METHOD, or remove @SchedulerLock.");
-        }
+    /** Returns whether the work of the method begins only with a subscription to its result. */
+    boolean isReactive() {
+        return KotlinDetector.isSuspendingFunction(method) || JobResult.isPublisher(method.getReturnType());
     }
 }

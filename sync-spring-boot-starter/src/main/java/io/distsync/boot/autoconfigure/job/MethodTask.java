@@ -8,21 +8,25 @@ import io.distsync.job.JobStatus;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
 import io.distsync.lock.LockNotAcquiredException;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.scheduling.TaskScheduler;
 
 /** Runs the method of a job. It returns normally only if the body has completed, or if it has skipped the run. */
 record MethodTask(
         JobMethod method,
-        BeanFactory beans,
+        ConfigurableListableBeanFactory beans,
         SyncJobs jobs,
-        @Nullable JobTransactions transactions,
+        Supplier<Optional<TaskScheduler>> scheduler,
         @Nullable FormerLock lock,
         boolean testClock,
         AtomicBoolean warnedOfRepeats)
@@ -35,22 +39,39 @@ record MethodTask(
 
     @Override
     public void run(JobRun run) throws Exception {
-        Object bean = beans.getBean(method.beanName());
-        method.checkProxy(bean);
+        TaskScheduler decorating = scheduler.get().orElse(null);
+        if (decorating == null) {
+            attempt(run);
+        } else {
+            new SchedulerCall(this::attempt, run, observation()).runWith(decorating);
+        }
+    }
+
+    private @Nullable Observation observation() {
+        ObservationRegistry registry =
+                beans.getBeanProvider(ObservationRegistry.class).getIfUnique();
+        return registry == null ? null : registry.getCurrentObservation();
+    }
+
+    private void attempt(JobRun run) throws Exception {
+        JobTarget target = JobTarget.of(method, beans);
         if (lock != null) {
-            callUnderLock(run, bean, lock);
-        } else if (!call(run, bean)) {
+            callUnderLock(run, target, lock);
+        } else if (!call(run, target)) {
             throw new IllegalStateException("an advice has returned without calling "
                     + method.described().place() + " on the job's thread");
         }
     }
 
     /** Returns whether the call has reached the body. */
-    private boolean call(JobRun run, Object bean) throws Exception {
+    private boolean call(JobRun run, JobTarget target) throws Exception {
+        JobTransactions transactions =
+                beans.getBeanProvider(JobTransactions.class).getIfAvailable();
         BodyTransaction transaction = new BodyTransaction(run, transactions, warnedOfRepeats);
         JobCall call = new JobCall(run, method.method(), transaction, testClock);
         try {
-            call.invoke(bean);
+            // Reactive advice, such as a transaction, can call the body on another thread.
+            call.invoke(target.bean(), target.observed() && !method.isReactive(), observation());
         } catch (LockNotAcquiredException e) {
             if (lock == null || call.hasEntered()) {
                 throw e;
@@ -64,13 +85,13 @@ record MethodTask(
     }
 
     /** Calls the method until it gets its lock, unless a node without the job evidently does the work of this due time. */
-    private void callUnderLock(JobRun run, Object bean, FormerLock former) throws Exception {
+    private void callUnderLock(JobRun run, JobTarget target, FormerLock former) throws Exception {
         // Old nodes know neither requests nor repeats, and never work on a shard of this node.
         boolean skippable = run.attempt() == 1 && !run.isManual() && run.shard().isEmpty();
         long startNanos = System.nanoTime();
         Duration calledAfter = Duration.ZERO;
         Optional<Duration> ownHold = Optional.empty();
-        for (long pause = FIRST_PAUSE_MILLIS; !call(run, bean); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+        for (long pause = FIRST_PAUSE_MILLIS; !call(run, target); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             if (former.outlastsTestClock()) {
                 throw new IllegalStateException(
                         "the lock of " + method.described().place()

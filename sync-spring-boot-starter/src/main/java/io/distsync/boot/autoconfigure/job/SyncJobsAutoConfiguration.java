@@ -1,20 +1,17 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.admin.ResourceKind;
-import io.distsync.backend.BackendInfo;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
-import io.distsync.boot.internal.BackendDetails;
 import io.distsync.boot.internal.JobsCustomizer;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.boot.internal.Readiness;
+import io.distsync.boot.internal.ShutdownTimes;
 import io.distsync.job.JobMetrics;
 import io.distsync.job.SyncJobs;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
-import java.time.ZoneId;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,7 +24,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link SyncJobs} and {@link SyncJob} methods. */
@@ -44,6 +40,7 @@ public final class SyncJobsAutoConfiguration {
             SyncJobsProperties properties,
             TimeSource time,
             Environment environment,
+            ShutdownTimes shutdown,
             ObjectProvider<JobMetrics> metrics,
             ObjectProvider<JobsCustomizer> customizers) {
         Duration phaseTimeout = Binder.get(environment)
@@ -52,7 +49,7 @@ public final class SyncJobsAutoConfiguration {
         SyncJobs.Builder builder = SyncJobs.builder(active.service())
                 .node(ProcessName.of(environment))
                 .concurrency(properties.concurrency())
-                .stopTimeout(properties.stopTimeoutWithin(phaseTimeout))
+                .stopTimeout(shutdown.limit(properties.stopTimeoutWithin(phaseTimeout)))
                 .maxClockSkew(properties.maxClockSkew())
                 .time(time)
                 .metrics(new CompositeJobMetrics(metrics.orderedStream().toList()))
@@ -70,20 +67,39 @@ public final class SyncJobsAutoConfiguration {
     }
 
     @Bean
-    JobLifecycle syncJobLifecycle(SyncJobs syncJobs, SyncJobsProperties properties, ApplicationContext context) {
-        return new JobLifecycle(syncJobs, context, properties.enabled());
+    JobLifecycle syncJobLifecycle(
+            SyncJobs syncJobs, SyncJobsProperties properties, ApplicationContext context, Readiness readiness) {
+        return new JobLifecycle(syncJobs, context, readiness, properties.enabled());
     }
 
     @Bean
-    JobScanner syncJobScanner(
+    JobSchedulers syncJobSchedulers(ConfigurableListableBeanFactory beans) {
+        return new JobSchedulers(beans);
+    }
+
+    @Bean
+    DeclaredJobs syncDeclaredJobs(
             ConfigurableListableBeanFactory beans,
             SyncJobs syncJobs,
             SyncJobsProperties properties,
             ActiveService active,
-            CreatedJobs created) {
-        boolean clustered = !BackendDetails.declares(active.service().status().backend(), BackendInfo.SINGLE_PROCESS);
-        return new JobScanner(
-                beans, syncJobs, new JobAttributes.Defaults(properties, ZoneId.systemDefault(), clustered), created);
+            JobSchedulers schedulers,
+            JobCheck check) {
+        DeclaredJobs declared =
+                new DeclaredJobs(beans, syncJobs, schedulers, JobAttributes.Defaults.of(properties, active));
+        check.onRefresh(declared::refresh);
+        return declared;
+    }
+
+    @Bean
+    JobScanner syncJobScanner(ConfigurableListableBeanFactory beans, DeclaredJobs declared, CreatedJobs created) {
+        return new JobScanner(beans, declared, created);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static JobCheck syncJobCheck(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new JobCheck(beans, environment);
     }
 
     @Bean
@@ -94,12 +110,7 @@ public final class SyncJobsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncJobPostProcessor(Environment environment) {
-        AnnotatedMethods<SyncJob, SyncJob> methods =
-                new AnnotatedMethods<>(SyncJob.class, (described, method, job) -> job);
-        AnnotatedMethodPostProcessor processor = new AnnotatedMethodPostProcessor(
-                methods, new BodyInterceptor(), Ordered.LOWEST_PRECEDENCE, environment);
-        processor.setBeforeExistingAdvisors(false);
-        return processor;
+    static BodyInterceptor.PostProcessor syncJobPostProcessor() {
+        return new BodyInterceptor.PostProcessor();
     }
 }

@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param concurrency Maximum number of jobs that this node runs at a time. From 1 to 10000.
  * @param lease Time after which other nodes notice the crash of a running job. From 100ms to 365d.
  * @param stopTimeout Time for which a shutdown waits for running jobs before it interrupts them. Must be shorter than
- *     spring.lifecycle.timeout-per-shutdown-phase, and defaults to two thirds of it.
+ *     spring.lifecycle.timeout-per-shutdown-phase, and defaults to two thirds of it, within sync.lifecycle.shutdown-timeout.
  * @param maxClockSkew Largest difference between the clocks of this node and of the store at which this node starts runs. From
  *     1s to 365d.
  */

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.internal.method.RunningWork;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.lock.LockGrant;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.SmartLifecycle;
@@ -47,7 +48,7 @@ final class LockLifecycle implements SmartLifecycle {
     public void stop(Runnable callback) {
         stop();
         work.forgetOwn();
-        var unused = work.whenEnded().thenRun(callback);
+        ShutdownDeadline.whenOver(work.whenEnded(), () -> true, callback);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.internal.queue.MinimumHoldMarkers;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
@@ -55,6 +57,18 @@ public final class SyncLockAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LockedMethods syncLockedMethods(ConfigurableBeanFactory beans) {
         return new LockedMethods(beans);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationCheck<SyncLocked> syncLockedCheck() {
+        return AnnotationCheck.of(
+                SyncLocked.class,
+                candidate -> LockedMethod.of(
+                        InterceptedMethod.of(SyncLocked.class, candidate.method(), candidate.beanType()),
+                        candidate.method(),
+                        candidate.annotation(),
+                        candidate::resolve));
     }
 
     @Bean

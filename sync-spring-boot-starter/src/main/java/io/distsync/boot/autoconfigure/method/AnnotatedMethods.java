@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.method;
 
-import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -80,8 +79,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
             InterceptedMethod.of(type, method, beanType).checkIntercepted(method, proxy);
             M unused = of(method, beanType);
         });
-        // A direct call of a job's method is an ordinary call, with or without the proxy.
-        if (type != SyncJob.class && checked.add(beanType)) {
+        if (checked.add(beanType)) {
             SelfInvocations.report(ClassUtils.getUserClass(beanType), type, annotated);
         }
     }

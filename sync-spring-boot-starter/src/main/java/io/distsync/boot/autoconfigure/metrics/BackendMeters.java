@@ -34,6 +34,7 @@ final class BackendMeters implements MeterBinder {
         SyncMeter.BROADCAST_PENDING
                 .gauge(this, BackendMeters::pendingBroadcasts)
                 .register(registry);
+        SyncMeter.BROADCAST_LOST.counter(this, BackendMeters::lostBroadcasts).register(registry);
         SyncMeter.BROADCAST_UNREACHABLE
                 .millis(this, BackendMeters::broadcastUnreachableMillis)
                 .register(registry);
@@ -41,6 +42,10 @@ final class BackendMeters implements MeterBinder {
 
     private double unreachableMillis() {
         return millisSince(service.status().backend().unreachableSince());
+    }
+
+    private double lostBroadcasts() {
+        return Long.parseLong(service.status().backend().details().getOrDefault(BackendInfo.LOST_BROADCASTS, "0"));
     }
 
     private double pendingBroadcasts() {

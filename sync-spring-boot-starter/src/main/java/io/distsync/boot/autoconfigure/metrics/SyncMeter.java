@@ -85,6 +85,11 @@ enum SyncMeter implements DocumentedMeter {
             Meter.Type.GAUGE,
             "commits",
             "Number of commits from all nodes whose broadcast is unconfirmed (Kafka mode)"),
+    BROADCAST_LOST(
+            "sync.broadcast.lost",
+            Meter.Type.COUNTER,
+            "commits",
+            "Number of commits that left the outbox without a confirmed broadcast (Kafka mode)"),
     BROADCAST_UNREACHABLE(
             "sync.broadcast.unreachable",
             Meter.Type.GAUGE,

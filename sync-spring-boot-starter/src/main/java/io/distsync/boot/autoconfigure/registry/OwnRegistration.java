@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.registry;
 
 import io.distsync.boot.SyncOwnRegistration;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.registry.Registration;
-import io.distsync.registry.RegistrationStatus;
 import io.distsync.registry.ServiceInstance;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -63,9 +63,7 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
     @Override
     public void stop() {
         running = false;
-        participant.get().drain(() -> {
-            RegistrationStatus unused = current().drain();
-        });
+        participant.get().drain(() -> ShutdownDeadline.callStore(current()::drain));
     }
 
     @Override

@@ -4,10 +4,12 @@ import io.distsync.Topic;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
+import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.event.EventStore;
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.message.Text;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
@@ -31,7 +33,7 @@ import org.springframework.context.SmartLifecycle;
  * Joins the configured groups while the context runs. This bean starts after the web server and the registration, and
  * stops before them, so routed requests can always reach an owner.
  */
-final class ManagedGroups implements SmartLifecycle, DisposableBean {
+final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableBean {
 
     /* Threads. The container calls start and stop. Each group stops on its own short-lived thread. */
 
@@ -155,15 +157,14 @@ final class ManagedGroups implements SmartLifecycle, DisposableBean {
     public void stop() {
         running = false;
         CompletableFuture.allOf(groups.values().stream()
-                        .map(group -> CompletableFuture.runAsync(group::stop, ManagedGroups::startThread))
+                        .map(group -> ShutdownDeadline.fork("distsync-shards-stop", group::stop))
                         .toArray(CompletableFuture[]::new))
                 .join();
     }
 
-    private static void startThread(Runnable task) {
-        Thread thread = new Thread(task, "distsync-shards-stop");
-        thread.setDaemon(true);
-        thread.start();
+    @Override
+    public boolean hasWork() {
+        return properties.groups().values().stream().anyMatch(group -> group.listener() != null);
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.shard.SyncShards;
 import io.distsync.time.TimeSource;
@@ -28,6 +30,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -90,6 +93,17 @@ public final class SyncShardsAutoConfiguration {
     @Bean
     ResourceKind syncShardInventory(ActiveService active, ObjectProvider<SyncShards> shards) {
         return shards.getIfUnique(() -> SyncShards.using(active.service())).inventory();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationCheck<EachShard> syncShardCheck(Environment environment) {
+        return AnnotationCheck.of(
+                EachShard.class,
+                candidate -> ShardMethod.of(
+                        InterceptedMethod.of(EachShard.class, candidate.method(), candidate.beanType()),
+                        candidate.resolve(candidate.annotation().value()),
+                        Binder.get(environment).bindOrCreate("sync.shards", SyncShardsProperties.class)));
     }
 
     /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */

@@ -83,6 +83,13 @@ public final class TopicCatalog {
         return chosen;
     }
 
+    /** Returns a catalog with the same uses, in which further uses can be tried out. */
+    public TopicCatalog copy() {
+        TopicCatalog copy = new TopicCatalog(topics, beans);
+        copy.uses.putAll(uses);
+        return copy;
+    }
+
     /** Resolves a topic by bean name. */
     Topic<?> ofBean(String name, ResolvableType stateType, String location) {
         return recordUse(beans.getBean(name, Topic.class), toJavaType(stateType, location), location);

@@ -1,11 +1,17 @@
 package io.distsync.boot.internal.kafka;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -15,9 +21,13 @@ import org.springframework.kafka.core.ProducerFactory;
 
 /**
  * The settings of the application's Kafka clients, including brokers and credentials. The settings are copied from the
- * application's factories without creating a client.
+ * application's factories without creating a client. Several factories without a primary one must agree on the
+ * connection, and contribute the settings that they share.
  */
 final class DerivedKafkaSettings {
+
+    /** Finds the settings for brokers and credentials, including the key of Spring Boot's SSL bundle. */
+    private static final Pattern CONNECTION = Pattern.compile("\\b(bootstrap|security|sasl|ssl)\\.");
 
     // Not a record, because the generated toString() would expose passwords.
 
@@ -36,11 +46,22 @@ final class DerivedKafkaSettings {
             ObjectProvider<KafkaAdmin> admins,
             ObjectProvider<ProducerFactory<?, ?>> producers,
             ObjectProvider<ConsumerFactory<?, ?>> consumers,
+            Set<String> overridden,
             ListableBeanFactory beans) {
         return new DerivedKafkaSettings(
-                settings(admins, KafkaAdmin.class, KafkaAdmin::getConfigurationProperties, beans),
-                settings(producers, ProducerFactory.class, ProducerFactory::getConfigurationProperties, beans),
-                settings(consumers, ConsumerFactory.class, ConsumerFactory::getConfigurationProperties, beans));
+                settings(admins, KafkaAdmin.class, KafkaAdmin::getConfigurationProperties, overridden, beans),
+                settings(
+                        producers,
+                        ProducerFactory.class,
+                        ProducerFactory::getConfigurationProperties,
+                        overridden,
+                        beans),
+                settings(
+                        consumers,
+                        ConsumerFactory.class,
+                        ConsumerFactory::getConfigurationProperties,
+                        overridden,
+                        beans));
     }
 
     Map<String, Object> admin() {
@@ -59,19 +80,51 @@ final class DerivedKafkaSettings {
             ObjectProvider<F> factories,
             Class<?> type,
             Function<F, Map<String, Object>> read,
+            Set<String> overridden,
             ListableBeanFactory beans) {
-        F factory = factories.getIfUnique();
-        if (factory == null) {
-            List<String> names = List.of(beans.getBeanNamesForType(type, true, false));
-            throw names.isEmpty()
-                    ? KafkaConnectionFailures.missing(type)
-                    : KafkaConnectionFailures.ambiguous(type, names);
+        F primary = factories.getIfUnique();
+        List<Map<String, Object>> candidates = new ArrayList<>();
+        for (F factory : primary == null ? factories.orderedStream().toList() : List.of(primary)) {
+            Map<String, Object> settings = readSettings(factory, read);
+            if (settings.isEmpty()) {
+                throw KafkaConnectionFailures.settingsUnavailable(type, factory.getClass());
+            }
+            candidates.add(settings);
         }
-        Map<String, Object> settings = readSettings(factory, read);
-        if (settings.isEmpty()) {
-            throw KafkaConnectionFailures.settingsUnavailable(type, factory.getClass());
+        if (candidates.isEmpty()) {
+            throw KafkaConnectionFailures.missing(type);
         }
-        return settings;
+        List<String> conflicts = candidates.stream()
+                .flatMap(settings -> settings.keySet().stream())
+                .filter(name ->
+                        CONNECTION.matcher(name).find() && !overridden.contains(name) && differs(name, candidates))
+                .distinct()
+                .sorted()
+                .toList();
+        if (!conflicts.isEmpty()) {
+            throw KafkaConnectionFailures.ambiguous(
+                    type, List.of(beans.getBeanNamesForType(type, true, false)), conflicts);
+        }
+        Map<String, Object> shared = new HashMap<>(candidates.get(0));
+        shared.keySet().removeIf(name -> differs(name, candidates));
+        return Map.copyOf(shared);
+    }
+
+    private static boolean differs(String name, List<Map<String, Object>> candidates) {
+        return candidates.stream()
+                        .map(settings -> normalized(name, settings))
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    /** Returns a value that is equal for all spellings of a setting. */
+    private static Object normalized(String name, Map<String, Object> settings) {
+        Object value = settings.getOrDefault(name, name.equals("security.protocol") ? "PLAINTEXT" : Optional.empty());
+        if (name.equals(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG) && settings.containsKey(name)) {
+            return Set.copyOf((List<?>) ConfigDef.parseType(name, value, ConfigDef.Type.LIST));
+        }
+        return value instanceof Boolean || value instanceof Number ? value.toString() : value;
     }
 
     /**

@@ -35,10 +35,12 @@ class KafkaBackendConfiguration {
             ObjectProvider<ProducerFactory<?, ?>> producers,
             ObjectProvider<ConsumerFactory<?, ?>> consumers,
             ObjectProvider<KafkaJaasLoginModuleInitializer> logins,
+            SyncProperties properties,
             ListableBeanFactory beans) {
         // Spring Kafka installs its JAAS login after all singletons exist, which is too late for the backend's clients.
         logins.forEach(KafkaJaasLoginModuleInitializer::afterSingletonsInstantiated);
-        return DerivedKafkaSettings.of(admins, producers, consumers, beans);
+        return DerivedKafkaSettings.of(
+                admins, producers, consumers, properties.kafka().properties().keySet(), beans);
     }
 
     @Bean
@@ -59,6 +61,7 @@ class KafkaBackendConfiguration {
         KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(client.backend(properties, time), kafka.admin())
                 .producer(kafka.producer())
                 .consumer(kafka.consumer())
+                .properties(settings.properties())
                 .topics(topics.names())
                 .createTopics(settings.createTopics())
                 .partitions(settings.partitions())

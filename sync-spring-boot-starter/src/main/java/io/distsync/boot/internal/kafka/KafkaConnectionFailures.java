@@ -19,11 +19,13 @@ final class KafkaConnectionFailures {
                         + CUSTOM_BACKEND_ACTION);
     }
 
-    /** @param names the names of the matching beans */
-    static UnsuitableKafkaConnectionException ambiguous(Class<?> type, List<String> names) {
+    /** Creates an exception for beans that disagree about the given connection settings. */
+    static UnsuitableKafkaConnectionException ambiguous(Class<?> type, List<String> names, List<String> conflicts) {
         return failure(
-                "there are several beans of type " + type.getSimpleName() + ": " + String.join(", ", names) + ".",
-                "Mark the bean that distsync should use as @Primary; or " + CUSTOM_BACKEND_ACTION);
+                "there are several beans of type " + type.getSimpleName() + ": " + String.join(", ", names)
+                        + ". They differ in " + String.join(", ", conflicts) + ".",
+                "Mark the bean that distsync should use as @Primary, or set these in sync.kafka.properties; or "
+                        + CUSTOM_BACKEND_ACTION);
     }
 
     /** @param implementation the class that does not expose its settings */
@@ -42,7 +44,8 @@ final class KafkaConnectionFailures {
         }
         UnsuitableKafkaConnectionException failure = failure(
                 "the Kafka clients rejected the application's settings: " + root.getMessage(),
-                "Change the setting, most likely one of spring.kafka.*; or " + CUSTOM_BACKEND_ACTION);
+                "Change the setting, most likely one of spring.kafka.* or sync.kafka.properties; or "
+                        + CUSTOM_BACKEND_ACTION);
         failure.initCause(cause);
         return failure;
     }

@@ -4,12 +4,15 @@ import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.internal.injection.TopicCatalog;
+import io.distsync.boot.internal.method.AnnotationCheck;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 
 /** Configures {@link SyncListener} methods, unless the application defines a {@link SyncListenerRegistry}. */
 @Configuration(proxyBeanMethods = false)
@@ -35,6 +38,12 @@ public class ListenerConfiguration {
     @Bean
     static UncalledListeners syncUncalledListeners() {
         return new UncalledListeners();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationCheck<SyncListener> syncListenerCheck(BeanFactory beans) {
+        return new ListenerCheck(beans);
     }
 
     @Bean

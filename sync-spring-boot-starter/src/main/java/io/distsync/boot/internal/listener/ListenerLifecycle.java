@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.internal.concurrent.ShutdownDeadline;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.context.SmartLifecycle;
@@ -57,17 +58,7 @@ public final class ListenerLifecycle implements SmartLifecycle {
             callback.run();
             return;
         }
-        Thread stopper = new Thread(
-                () -> {
-                    try {
-                        stop();
-                    } finally {
-                        callback.run();
-                    }
-                },
-                "distsync-listeners-stop");
-        stopper.setDaemon(true);
-        stopper.start();
+        ShutdownDeadline.whenOver(ShutdownDeadline.fork("distsync-listeners-stop", this::stop), () -> true, callback);
     }
 
     @Override

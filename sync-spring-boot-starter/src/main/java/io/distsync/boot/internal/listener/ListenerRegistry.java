@@ -30,11 +30,15 @@ final class ListenerRegistry implements SyncListenerRegistry {
 
     void add(ListenerContainer<?> container, String location) {
         if (containers.putIfAbsent(container.id(), container) != null) {
-            throw new InvalidSyncListenerException(
-                    location,
-                    "has the id '" + container.id() + "', which another listener already uses.",
-                    "Give each listener a unique id.");
+            throw duplicate(container.id(), location);
         }
+    }
+
+    static InvalidSyncListenerException duplicate(String id, String location) {
+        return new InvalidSyncListenerException(
+                location,
+                "has the id '" + id + "', which another listener already uses.",
+                "Give each listener a unique id.");
     }
 
     @Override

@@ -6,11 +6,9 @@ import io.distsync.Topic;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.internal.message.Text;
-import io.distsync.version.Limits;
 import java.lang.reflect.Method;
 import java.util.Set;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -56,27 +54,21 @@ final class ListenerScanner implements SmartInitializingSingleton {
     private void add(String beanName, Class<?> type, Method method, SyncListener annotation) {
         ListenerSignature signature = ListenerSignature.of(method, type);
         String location = signature.toString();
-        String topicName = resolve(annotation.topic(), "topic", location);
-        Topic<?> topic = topicName.isEmpty()
-                ? topics.ofType(
-                        signature.stateType(),
-                        null,
-                        "@SyncListener method " + location,
-                        "or set the topic attribute of @SyncListener.")
-                : topics.named(topicName, signature.stateType(), "@SyncListener method " + location);
+        ListenerAttributes attributes = ListenerAttributes.of(annotation, signature, valueResolver);
+        Topic<?> topic = attributes.topicIn(topics, signature);
         ListenerTarget target = new ListenerTarget(beans, beanName, signature);
         if (beans.containsSingleton(beanName)) {
             target.check();
         }
-        String prefix = resolve(annotation.prefix(), "prefix", location);
+        String prefix = attributes.prefix();
         if (signature.isForMap()) {
-            checkMapListener(topic, prefix, location);
+            checkMapListener(prefix, location);
         } else {
-            checkStateListener(topic, prefix, signature);
+            checkStateListener(topic, signature);
         }
         checkScope(beanName, location);
         uncalled.registered(beanName, method);
-        String id = resolve(annotation.id(), "id", location);
+        String id = attributes.id();
         listeners.add(
                 new ListenerContainer<>(
                         id.isEmpty() ? generatedId(beanName, method) : id,
@@ -84,39 +76,23 @@ final class ListenerScanner implements SmartInitializingSingleton {
                         prefix,
                         annotation.delivery(),
                         target,
-                        errorHandler(annotation, location),
-                        autoStartup(annotation, location)),
+                        errorHandler(attributes, annotation.errorHandling(), location),
+                        attributes.autoStartup()),
                 location);
     }
 
-    private static void checkMapListener(Topic<?> topic, String prefix, String location) {
-        if (prefix.length() > Limits.MAX_KEY_LENGTH) {
-            throw new InvalidSyncListenerException(
-                    location,
-                    "has a prefix of " + prefix.length() + " characters, but a key has at most " + Limits.MAX_KEY_LENGTH
-                            + ".",
-                    "Shorten the prefix.");
-        }
+    private static void checkMapListener(String prefix, String location) {
         if (prefix.endsWith("*") || prefix.contains("${")) {
             UncalledListeners.report(
                     location,
                     "receives only keys that literally start with '" + Text.quote(prefix) + "'",
                     "Remove the wildcard, or define the property of the placeholder");
         }
-        if (!topic.options().logPayloads()) {
-            throw new InvalidSyncListenerException(
-                    location,
-                    "cannot receive values, because topic '" + topic.name() + "' logs keys only.",
-                    "Remove withKeysOnlyLog() from the topic, or use SyncMap.follow.");
-        }
     }
 
     /** Only warns about a map, because one topic can hold both a state and entries. */
-    private void checkStateListener(Topic<?> topic, String prefix, ListenerSignature signature) {
+    private void checkStateListener(Topic<?> topic, ListenerSignature signature) {
         String remedy = "To listen to a map, declare " + ListenerSignature.MAP_PARAMETERS;
-        if (!prefix.isEmpty()) {
-            throw new InvalidSyncListenerException(signature.toString(), "has a prefix, but no key.", remedy + ".");
-        }
         Class<?> type = signature.stateType().toClass();
         if (topics.isInjectedOnlyAsMap(topic) || type == MapChange.class || type == MapEntry.class) {
             UncalledListeners.report(
@@ -146,40 +122,16 @@ final class ListenerScanner implements SmartInitializingSingleton {
         return id;
     }
 
-    private SyncListenerErrorHandler errorHandler(SyncListener annotation, String location) {
-        String name = resolve(annotation.errorHandler(), "errorHandler", location);
-        ErrorHandling handling = annotation.errorHandling();
+    private SyncListenerErrorHandler errorHandler(
+            ListenerAttributes attributes, ErrorHandling handling, String location) {
+        String name = attributes.errorHandler();
         if (name.isEmpty()) {
             return (listener, error) -> handling;
         }
         try {
             return beans.getBean(name, SyncListenerErrorHandler.class);
         } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
-            throw new InvalidSyncListenerException(
-                    location,
-                    "names the error handler '" + name + "', which is not a bean of type SyncListenerErrorHandler.",
-                    "Define the bean, or use the errorHandling attribute.");
-        }
-    }
-
-    private boolean autoStartup(SyncListener annotation, String location) {
-        String value = resolve(annotation.autoStartup(), "autoStartup", location);
-        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw new InvalidSyncListenerException(
-                    location, "has autoStartup = '" + value + "'.", "Set autoStartup to true or false.");
-        }
-        return Boolean.parseBoolean(value);
-    }
-
-    private String resolve(String text, String attribute, String location) {
-        try {
-            String resolved = valueResolver.resolveStringValue(text);
-            return resolved == null ? "" : resolved;
-        } catch (RuntimeException e) {
-            throw new InvalidSyncListenerException(
-                    location,
-                    "has " + attribute + " = '" + text + "', which cannot be resolved: " + e.getMessage(),
-                    "Define the referenced property or bean, or add a default as in ${name:default}.");
+            throw attributes.unknownErrorHandler(location);
         }
     }
 }

@@ -2,18 +2,24 @@ package io.distsync.boot.internal.method;
 
 import io.distsync.job.JobRun;
 import io.distsync.shard.Shard;
+import io.micrometer.observation.Observation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.CoroutinesUtils;
+import org.springframework.core.KotlinDetector;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * One call of a job's method through its proxy. Advice can skip the body, repeat it or swallow its exception, so the innermost
+ * One call of a job's method. Advice can skip the body, repeat it or swallow its exception, so the innermost
  * interceptor reports to this object what the body has done. Only the job's thread uses it.
  */
 public final class JobCall {
@@ -88,22 +94,40 @@ public final class JobCall {
         }
     }
 
-    /** Calls the bean. Throws the exception of the call, or else that of the last execution of the body. */
-    public void invoke(Object bean) throws Exception {
-        Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
-        ReflectionUtils.makeAccessible(invocable);
-        entered = !AopUtils.isAopProxy(bean); // A singleton that was registered as an object has no advice.
+    /**
+     * Calls the bean, and waits for the result. Throws the exception of the call, or else that of the last execution of the body.
+     *
+     * @param observed whether the call reaches {@link #intercept} on this thread, unless an advice skips the body
+     * @param observation the parent of the observations in a reactive result
+     */
+    public void invoke(Object bean, boolean observed, @Nullable Observation observation) throws Exception {
+        entered = !observed;
         CURRENT.set(this);
         try {
-            invocable.invoke(bean, method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
-        } catch (InvocationTargetException e) {
-            failure = e.getTargetException();
+            JobResult.await(call(bean), observation);
+        } catch (InvocationTargetException | ExecutionException e) {
+            failure = Objects.requireNonNullElse(e.getCause(), e);
         } finally {
             CURRENT.remove();
         }
         if (failure != null) {
             ReflectionUtils.rethrowException(failure);
         }
+    }
+
+    private @Nullable Object call(Object bean) throws ReflectiveOperationException {
+        Method invocable = Modifier.isStatic(method.getModifiers())
+                ? method
+                : AopUtils.selectInvocableMethod(method, bean.getClass());
+        Object[] arguments = Stream.of(method.getParameterTypes())
+                .filter(JobRun.class::equals)
+                .map(type -> run)
+                .toArray();
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return CoroutinesUtils.invokeSuspendingFunction(invocable, bean, arguments);
+        }
+        ReflectionUtils.makeAccessible(invocable);
+        return invocable.invoke(bean, arguments);
     }
 
     /** Returns whether the call has reached the body of the method. */

@@ -3,6 +3,7 @@ package io.distsync.boot.internal.redis;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
@@ -124,6 +125,19 @@ public final class DerivedRedisClient implements AutoCloseable {
                 .build());
         return new DerivedRedisClient(
                 client, nodes.get(0), () -> RedisSyncBackend.builder(client, nodes.get(0)), settings);
+    }
+
+    /** Returns a replacement for this client whose backends have the given settings. */
+    DerivedRedisClient with(SyncRedisProxyProperties proxy) {
+        return new DerivedRedisClient(client, uri, () -> configure(backend.get(), proxy), settings);
+    }
+
+    private static RedisSyncBackend.Builder configure(
+            RedisSyncBackend.Builder builder, SyncRedisProxyProperties proxy) {
+        if (proxy.sharded()) {
+            builder.sharded();
+        }
+        return proxy.allowUndetectedFailovers() ? builder.allowUndetectedFailovers() : builder;
     }
 
     /** Returns the URI of the server, or of the first seed node of a cluster. */

@@ -2,11 +2,13 @@ package io.distsync.boot.internal.redis;
 
 import io.distsync.boot.autoconfigure.SyncMode;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisProperties;
 import org.springframework.boot.ssl.SslBundles;
@@ -20,6 +22,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.util.StringUtils;
 
 /** Configures the Redis client. Imported by the configurations of Redis mode and Kafka mode. */
+@EnableConfigurationProperties(SyncRedisProxyProperties.class)
 public class RedisClientConfiguration {
 
     /** The default standalone configuration. Factories for other topologies also report this value. */
@@ -29,6 +32,7 @@ public class RedisClientConfiguration {
     @Bean
     DerivedRedisClient syncRedisClient(
             SyncProperties properties,
+            SyncRedisProxyProperties proxy,
             ObjectProvider<LettuceConnectionFactory> factories,
             ObjectProvider<DataRedisConnectionDetails> details,
             ObjectProvider<RedisStaticMasterReplicaConfiguration> masterReplica,
@@ -45,10 +49,11 @@ public class RedisClientConfiguration {
         String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
         SslBundles bundles = sslBundles.getIfUnique();
         if (bundles == null || !bundles.getBundleNames().contains(bundle)) {
-            return DerivedRedisClient.of(factory);
+            return DerivedRedisClient.of(factory).with(proxy);
         }
         return DerivedRedisClient.of(
-                factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options));
+                        factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options))
+                .with(proxy);
     }
 
     /** Returns whether the connection follows from the properties alone, without any bean of the application. */

@@ -25,7 +25,7 @@ final class RedisStartupRead {
 
     static <R> R read(ConfigurableEnvironment environment, Function<SyncBackend, R> reader) {
         SyncProperties properties = Binder.get(environment).bindOrCreate("sync", SyncProperties.class);
-        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+        try (AnnotationConfigApplicationContext context = new ContextWithoutLifecycle()) {
             context.setEnvironment(withLettuce(environment));
             context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
             context.getBeanFactory().registerSingleton("syncProperties", properties);
@@ -49,5 +49,15 @@ final class RedisStartupRead {
         ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
         copy.setConversionService(environment.getConversionService());
         return copy;
+    }
+
+    /**
+     * Has no lifecycle processor. The first one in a JVM acts on {@code spring.context.exit} and
+     * {@code spring.context.checkpoint}, which are meant for the application's own context.
+     */
+    private static final class ContextWithoutLifecycle extends AnnotationConfigApplicationContext {
+
+        @Override
+        protected void finishRefresh() {}
     }
 }

@@ -3,6 +3,7 @@ package io.distsync.boot.internal.redis;
 import io.distsync.backend.CacheStore;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Optional;
@@ -34,9 +35,9 @@ public final class SeparateCacheStore implements AutoCloseable {
                 throw new InvalidSyncPropertyException(
                         URL_PROPERTY, HIDDEN, "must be empty if " + FACTORY_PROPERTY + " is set");
             }
-            client = ofFactory(factoryName, beans);
+            client = ofFactory(factoryName, beans).with(proxySettings(beans));
         } else {
-            client = url == null || url.isBlank() ? null : ofUrl(url, beans);
+            client = url == null || url.isBlank() ? null : ofUrl(url, beans).with(proxySettings(beans));
         }
     }
 
@@ -50,6 +51,14 @@ public final class SeparateCacheStore implements AutoCloseable {
         if (client != null) {
             client.close();
         }
+    }
+
+    /** Omits {@code sync.redis.sharded}, which describes the Redis of the state. */
+    private static SyncRedisProxyProperties proxySettings(ConfigurableBeanFactory beans) {
+        return new SyncRedisProxyProperties(
+                false,
+                beans.getBeanProvider(SyncRedisProxyProperties.class).stream()
+                        .anyMatch(SyncRedisProxyProperties::allowUndetectedFailovers));
     }
 
     private static DerivedRedisClient ofFactory(String name, ConfigurableBeanFactory beans) {

@@ -9,25 +9,35 @@ import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.boot.test.SyncTestStore;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventConsumer;
 import io.distsync.event.EventHandler;
 import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
+import io.distsync.event.MapReadModel;
+import io.distsync.event.Projection;
+import io.distsync.event.ProjectionOptions;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.version.Version;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import reactor.core.publisher.Mono;
 
 class EventHandlerBeanTest {
 
@@ -60,7 +70,7 @@ class EventHandlerBeanTest {
 
         @Bean
         EventHandler mail(EventStore<String> events, Version seed) {
-            return events.handler(
+            return events.blockingHandler(
                     "mail",
                     EventHandlerOptions.fromNow().withRetryTime(Duration.ZERO),
                     (event, token) -> handled.add(Integer.parseInt(event.data())));
@@ -113,6 +123,8 @@ class EventHandlerBeanTest {
                             == 1);
             assertThat(context.getBean(ProjectionsSection.class).health().level())
                     .isEqualTo(Level.DEGRADED);
+            eventually()
+                    .until(() -> registry.get("sync.projection.stalled").gauge().value() > 0);
             for (String command : List.of("rebuild", "rebuild-accepting-loss", "cancel-rebuild")) {
                 assertThatThrownBy(() -> endpoint.command("numbers", "mail", command))
                         .isInstanceOf(InvalidEndpointRequestException.class)
@@ -135,6 +147,87 @@ class EventHandlerBeanTest {
 
                     assertThat(handledAfter(context, "4")).containsExactly(4);
                 });
+    }
+
+    static class Groups {
+        final List<String> sent = new CopyOnWriteArrayList<>();
+
+        @Bean
+        List<EventHandler> list(EventStore<String> events) {
+            return List.of(define(events, "list"));
+        }
+
+        @Bean
+        Map<String, EventConsumer> map(EventStore<String> events) {
+            return Map.of("a", define(events, "map"));
+        }
+
+        @Bean
+        EventHandler[] array(EventStore<String> events) {
+            return new EventHandler[] {define(events, "array")};
+        }
+
+        private EventHandler define(EventStore<String> events, String name) {
+            return events.asyncHandler(
+                    name,
+                    EventHandlerOptions.fromNow(),
+                    (event, token) -> Mono.fromRunnable(() -> sent.add(name + event.data()))
+                            .toFuture());
+        }
+    }
+
+    @Test
+    void handlersInGroupsAreStartedAndAnyOtherIsReported() {
+        runner.withUserConfiguration(Groups.class).run(context -> {
+            eventually()
+                    .untilAsserted(() -> assertThat(context.getBean(Groups.class).sent)
+                            .containsExactlyInAnyOrder("list2", "map2", "array2"));
+            MeterRegistry registry = new SimpleMeterRegistry();
+            context.getBean(EventMeters.class).bindTo(registry);
+            assertThat(registry.get("sync.projection.stalled").gauges()).hasSize(4);
+            ProjectionsSection section = context.getBean(ProjectionsSection.class);
+            assertThat(section.health().level()).isEqualTo(Level.UP);
+
+            context.getBean(Numbers.class)
+                    .store
+                    .blockingHandler("forgotten", EventHandlerOptions.fromNow(), (event, token) -> {});
+
+            assertThat(section.health().level()).isEqualTo(Level.DEGRADED);
+            assertThat(section.health().toString()).contains("not started");
+        });
+    }
+
+    @Test
+    void newVersionOfProjectionSwitchesWhenTheApplicationAcceptsTraffic() {
+        runner.withBean("springApplicationArguments", Object.class).run(context -> {
+            Numbers numbers = context.getBean(Numbers.class);
+            SyncElections elections = context.getBean(SyncElections.class);
+            MapReadModel<String, String> last = MapReadModel.of(
+                    context.getBean(SyncService.class),
+                    "last",
+                    String.class,
+                    event -> Set.of("a"),
+                    (key, row, event) -> event.data());
+            try (Projection old = numbers.store.projection("last", last).start(elections)) {
+                assertThat(old.whenProcessed(numbers.append("3"))).succeedsWithin(Duration.ofSeconds(30));
+            }
+            Projection next = numbers.store
+                    .projection("last", last, ProjectionOptions.defaults().withVersion(2))
+                    .start(elections);
+            for (String text : List.of("4", "5")) {
+                Version end = numbers.append(text);
+                eventually()
+                        .until(
+                                next::status,
+                                status -> status.rebuild() != null
+                                        && status.rebuild().checkpoint().equals(end));
+            }
+            assertThat(last.get("a")).contains("3");
+
+            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+
+            eventually().untilAsserted(() -> assertThat(last.get("a")).contains("5"));
+        });
     }
 
     private static ConditionFactory eventually() {

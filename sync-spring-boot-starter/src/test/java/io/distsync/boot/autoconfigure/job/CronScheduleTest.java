@@ -43,6 +43,7 @@ class CronScheduleTest {
             0 0 */2 * * *   | Europe/Berlin       | 2025-03-30T00:00+01:00 | 03-30T03:00+02:00 03-30T04:00+02:00
             0 30 * * * *    | Europe/Berlin       | 2025-03-30T01:00+01:00 | 03-30T01:30+01:00 03-30T03:30+02:00
             0 30 0-23 * * * | Europe/Berlin       | 2025-10-26T02:00+02:00 | 10-26T02:30+02:00 10-26T02:30+01:00
+            0 0 6 1W * *    | Australia/Sydney    | 2028-03-15T12:00+11:00 | 04-03T06:00+10:00 05-01T06:00+10:00
             @hourly         | Europe/Berlin       | 2025-10-26T01:30+02:00 | 10-26T02:00+02:00 10-26T02:00+01:00
             0 */20 0-6 * * * | Europe/Berlin      | 2025-10-26T02:30+02:00 | 10-26T02:40+02:00 10-26T02:00+01:00
             0 */20 2 * * *  | Europe/Berlin       | 2025-03-29T12:00+01:00 | 03-30T03:00+02:00 03-31T02:00+02:00
@@ -109,6 +110,47 @@ class CronScheduleTest {
                 assertThat(cron.next(from))
                         .as("%s in %s after %s", expression, zone, from)
                         .isEqualTo(chain.higher(from));
+            }
+        });
+    }
+
+    /** The hours lie outside the changes of the clocks, where the rules differ on purpose. */
+    @Test
+    void generatedExpressionsHaveTheDueTimesOfSpring() {
+        RandomTrials.run(400, random -> {
+            ZoneId zone = ZoneId.of(random.of("UTC", "Australia/Sydney", "Europe/Berlin", "America/New_York"));
+            int day = random.of(1, 2, 15, 28, 30, 31, random.between(1, 31));
+            int weekday = random.between(0, 7);
+            String days = random.of(
+                    "* % *",
+                    "*/10 % *",
+                    "* % MON-FRI",
+                    "L % *",
+                    "L-3 % *",
+                    "LW % *",
+                    "1W % *",
+                    day + " % *",
+                    day + "W % *",
+                    day + "W,L % *",
+                    "13 % " + weekday,
+                    "? % " + weekday + "L",
+                    "? % " + weekday + "#" + random.between(1, 5));
+            String expression = random.of("0 0 6 ", "59 59 23 ", "0 15,45 12 ", "0 0 8-20/6 ")
+                    + days.replace("%", random.of("*", "*", "*/3", "APR,OCT"));
+            CronExpression spring = CronExpression.parse(expression);
+            CronSchedule cron = new CronSchedule(expression, zone);
+
+            ZonedDateTime due = ZonedDateTime.of(random.between(2024, 2034), 1, 1, 0, 0, 0, 0, zone);
+            for (int i = 0; i < 24; i++) {
+                ZonedDateTime next = requireNonNull(spring.next(due));
+                long seconds = Duration.between(due, next).toSeconds();
+                for (long before : List.of(seconds, Math.min(seconds, 86_400), random.between(1, seconds))) {
+                    Instant from = next.toInstant().minusSeconds(before);
+                    assertThat(cron.next(from))
+                            .as("%s in %s after %s", expression, zone, from)
+                            .isEqualTo(next.toInstant());
+                }
+                due = next;
             }
         });
     }

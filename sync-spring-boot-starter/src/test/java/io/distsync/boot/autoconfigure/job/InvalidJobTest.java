@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncJob;
+import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -19,10 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.context.annotation.Scope;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 class InvalidJobTest {
 
@@ -63,26 +64,27 @@ class InvalidJobTest {
                 .hasMessageContainingAll("Configured.run()", problem);
     }
 
-    static class Future {
-        @SyncJob(name = "job", fixedRate = 1)
-        CompletableFuture<Void> run() {
-            return new CompletableFuture<>();
-        }
-    }
-
     static class Parameter {
         @SyncJob(name = "job", fixedRate = 1)
         void run(Instant due) {}
     }
 
-    @Scope("prototype")
-    static class Final {
+    static class Proxied {
+
+        @SyncLocked(name = "lock")
+        void locked() {}
+    }
+
+    static class Final extends Proxied {
+
         @SyncJob(name = "job", fixedRate = 1)
         final void run() {}
     }
 
-    static final class FinalClass {
+    static class Repeated {
+
         @SyncJob(name = "job", fixedRate = 1)
+        @SyncJob(name = "job", fixedRate = 2)
         void run() {}
     }
 
@@ -119,10 +121,9 @@ class InvalidJobTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Future, returns a value",
         "Parameter, has parameters",
         "Final, cannot be intercepted",
-        "FinalClass, cannot be intercepted",
+        "Repeated, has the name",
         "AlsoScheduled, also has @Scheduled",
         "Leader, also has @LeaderOnly",
         "Asynchronous, is @Async",
@@ -147,8 +148,11 @@ class InvalidJobTest {
     }
 
     @Test
-    void frozenProxyIsRefused() {
+    void frozenProxyWithTransactionsIsRefused() {
         ProxyFactory factory = new ProxyFactory(new Configured());
+        var transactions = new BeanFactoryTransactionAttributeSourceAdvisor();
+        transactions.setAdvice(new TransactionInterceptor());
+        factory.addAdvisor(transactions);
         factory.setFrozen(true);
 
         assertThatThrownBy(() -> applications.start(

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -60,7 +61,7 @@ final class JobApplications implements AutoCloseable {
         return context;
     }
 
-    /** Starts an application whose proxies have the given advice outside all other advice. */
+    /** Starts an application whose beans with jobs have the given advice outside all other advice. */
     AnnotationConfigApplicationContext start(Class<?> beans, MethodInterceptor advice, String... properties) {
         return start(
                 context -> {
@@ -70,6 +71,10 @@ final class JobApplications implements AutoCloseable {
                         public Object postProcessAfterInitialization(Object bean, String name) {
                             if (bean instanceof Advised proxy) {
                                 proxy.addAdvice(0, advice);
+                            } else if (beans.isInstance(bean)) {
+                                ProxyFactory factory = new ProxyFactory(bean);
+                                factory.addAdvice(advice);
+                                return factory.getProxy();
                             }
                             return bean;
                         }

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -169,5 +172,27 @@ class JobLifecycleTest {
                 .filteredOn(thread -> !before.contains(thread))
                 .noneMatch(thread -> thread.getName().contains("jobs"));
         assertThat(context.getBean(SyncService.class).status().topics()).isEmpty();
+    }
+
+    record Runner(SyncJobs jobs) implements CommandLineRunner {
+
+        @SyncJob(name = "job", fixedRateString = "1d")
+        void work() {}
+
+        @Override
+        public void run(String... arguments) {
+            jobs.trigger("job");
+            jobs.whenIdle().join();
+            assertThat(jobs.history("job")).extracting(JobRecord::manual).containsExactly(true);
+        }
+    }
+
+    @Test
+    void runnerCanTriggerAndAwaitAJobWhoseScheduledRunFollows() {
+        try (var context = new SpringApplicationBuilder(Runner.class, JobApplications.Starter.class)
+                .web(WebApplicationType.NONE)
+                .run()) {
+            assertThat(history(context)).extracting(JobRecord::manual).containsExactly(false, true);
+        }
     }
 }

@@ -23,6 +23,7 @@ import io.distsync.boot.autoconfigure.observation.JobContext;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobRun;
 import io.distsync.job.JobSchedule;
+import io.distsync.job.JobStatus;
 import io.distsync.time.Scheduler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -73,7 +74,12 @@ class SyncJobTest {
 
         final List<Instant> dueTimes = new CopyOnWriteArrayList<>();
 
-        @SyncJob(name = "job", cron = "${cron:0 30 2 * * *}", zone = "Europe/Berlin", catchUp = 2)
+        @SyncJob(
+                name = "job",
+                cron = "${cron:0 30 2 * * *}",
+                zone = "Europe/Berlin",
+                catchUp = 2,
+                maxCatchUpAge = "${age:}")
         void run(JobRun run) {
             dueTimes.add(run.due());
         }
@@ -129,6 +135,40 @@ class SyncJobTest {
     void dashDisablesTheJob() {
         assertThat(jobs(applications.start(Nightly.class, "cron=-")).fetchStatus())
                 .isEmpty();
+    }
+
+    @Test
+    void dashDiscardsNoDueTimeOfOtherNodes() {
+        var worker = applications.start(Nightly.class);
+        assertThat(history(worker)).isEmpty();
+        worker.close();
+
+        var disabled = applications.start(Nightly.class, "cron=-");
+        applications.advance(disabled, Duration.ofDays(2)).join();
+
+        assertThat(outcomes(applications.start(Nightly.class))).containsExactly(SUCCEEDED, SUCCEEDED);
+    }
+
+    @Test
+    void jobThatIsEnabledAgainMissesADueTimeBeyondItsMaximumAge() {
+        var worker = applications.start(Nightly.class, "cron=@monthly");
+        assertThat(history(worker)).isEmpty();
+        worker.close();
+        applications
+                .advance(applications.start(Nightly.class, "cron=-"), Duration.ofDays(31 + 27))
+                .join();
+
+        assertThat(outcomes(applications.start(Nightly.class, "cron=@monthly", "age=2d")))
+                .containsExactly(MISSED);
+    }
+
+    @Test
+    void manualJobRunsOnlyOnRequest() {
+        var context = applications.start(Nightly.class, "cron=" + SyncJob.MANUAL);
+        applications.advance(context, Duration.ofDays(2)).join();
+
+        assertThat(history(context)).isEmpty();
+        assertThat(trigger(context).outcome()).isEqualTo(SUCCEEDED);
     }
 
     @Test
@@ -260,9 +300,24 @@ class SyncJobTest {
         scope.refreshAll();
         trigger(context);
 
-        assertThat(AopUtils.isJdkDynamicProxy(context.getBean(Report.class))).isEqualTo(!proxyTargetClass);
+        assertThat(AopUtils.isAopProxy(context.getBean(Report.class))).isEqualTo(bean == Refreshed.class);
         assertThat(outcomes(context)).containsExactly(SKIPPED, SKIPPED);
         assertThat(history(context).stream().map(JobRecord::detail).distinct()).hasSize(instances);
+    }
+
+    static class Overriding implements Report {
+
+        @Override
+        @Daily("job")
+        @SyncJob(name = "job", cron = "@weekly", zone = "UTC")
+        public void write(JobRun run) {}
+    }
+
+    @Test
+    void nearestAnnotationReplacesInheritedAndComposedOnes() {
+        assertThat(jobs(applications.start(Overriding.class)).status())
+                .extracting(JobStatus::schedule)
+                .containsExactly("cron @weekly in UTC");
     }
 
     @Test

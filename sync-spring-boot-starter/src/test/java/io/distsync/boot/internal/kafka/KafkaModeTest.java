@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
@@ -253,6 +256,47 @@ class KafkaModeTest {
     }
 
     @Test
+    void factoriesForTheSameBrokersContributeTheirSharedSettings() {
+        withConsumerFactories(BROKER + ", " + OTHER_BROKER, List.of(OTHER_BROKER, BROKER))
+                .run(context -> assertThat(
+                                context.getBean(DerivedKafkaSettings.class).consumer())
+                        .containsOnlyKeys("bootstrap.servers"));
+    }
+
+    @Test
+    void factoriesForDifferentBrokersNeedAnOverride() {
+        ApplicationContextRunner different = withConsumerFactories(BROKER, OTHER_BROKER);
+
+        different.run(context ->
+                assertThat(context).getFailure().hasStackTraceContaining("They differ in bootstrap.servers."));
+        different
+                .withPropertyValues("sync.kafka.properties.bootstrap.servers=" + BROKER)
+                .run(context -> assertThat(context).hasSingleBean(KafkaSyncBackend.class));
+    }
+
+    @Test
+    void overrideThatWouldLoseRecordsFailsTheStartup() {
+        runner.withPropertyValues("sync.kafka.properties.acks=0")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("acks: distsync requires the value all"));
+    }
+
+    private ApplicationContextRunner withConsumerFactories(Object brokers, Object otherBrokers) {
+        // The container factory of Spring Boot cannot choose between untyped consumer factories.
+        return runner.withBean("kafkaListenerContainerFactory", ConcurrentKafkaListenerContainerFactory.class)
+                .withBean(
+                        "one",
+                        ConsumerFactory.class,
+                        () -> new DefaultKafkaConsumerFactory<>(
+                                Map.of("bootstrap.servers", brokers, "group.id", "one")))
+                .withBean(
+                        "other",
+                        ConsumerFactory.class,
+                        () -> new DefaultKafkaConsumerFactory<>(Map.of("bootstrap.servers", otherBrokers)));
+    }
+
+    @Test
     void settingsWithoutValueAreOmitted() {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", OTHER_BROKER);
@@ -306,7 +350,7 @@ class KafkaModeTest {
                 ObjectProvider<ProducerFactory<?, ?>> producers,
                 ObjectProvider<ConsumerFactory<?, ?>> consumers,
                 ListableBeanFactory beans) {
-            return DerivedKafkaSettings.of(admins, producers, consumers, beans);
+            return DerivedKafkaSettings.of(admins, producers, consumers, Set.of(), beans);
         }
     }
 

@@ -197,7 +197,7 @@ final class CacheFeed {
             then(
                     connecting,
                     connection -> then(connection.async().info("server"), info -> {
-                        if (ServerInfo.parse(info).runId().equals(session.info().runId())) {
+                        if (session.info().mayBeSameProcess(ServerInfo.parse(info))) {
                             listen(connection);
                             then(subscribe(connection.async()), subscribed -> establish(connection));
                         } else {

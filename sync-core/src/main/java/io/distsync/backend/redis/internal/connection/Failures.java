@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,11 @@ public final class Failures {
     /** Error codes that suggest an outdated slot map. */
     private static final Set<String> WRONG_SERVER = Set.of("MOVED", "ASK", "CLUSTERDOWN", "READONLY");
 
-    private static final Set<String> CLUSTER = Set.of("CROSSSLOT", "MOVED", "ASK", "CLUSTERDOWN");
+    /** Proxies use the code ERR both for what they do not support and for an outage of a shard, so the words decide. */
+    private static final Pattern UNSUPPORTED =
+            Pattern.compile("(?i)script|\\blua|\\beval|unknown command|unsupported|not (support|allow)");
+
+    private static final Pattern CROSS_SLOT = Pattern.compile("CROSSSLOT|same slot");
 
     private static final String WRONG_TYPE = "WRONGTYPE";
 
@@ -150,7 +155,7 @@ public final class Failures {
             if ((rejected || isErrorReply(cause)) && isPermanent(cause)) {
                 return new RejectedException("Redis at " + name + " refuses this client: " + cause.getMessage(), cause);
             }
-            if (rejected) {
+            if (rejected || isUnsupported(cause)) {
                 return new RejectedException("Redis at " + name + " cannot be used: " + cause.getMessage(), cause);
             }
         }
@@ -193,9 +198,22 @@ public final class Failures {
         return String.valueOf(unwrap(failure).getMessage()).startsWith("ERR unknown command");
     }
 
-    /** Returns whether the error can only come from a server in a cluster. */
-    static boolean isClusterError(Throwable failure) {
-        return CLUSTER.contains(code(unwrap(failure)));
+    /** Returns whether the server replied that it does not support a step of the handshake. */
+    static boolean isUnsupported(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return isErrorReply(cause)
+                && Set.of("ERR", "NOPROTO").contains(code(cause))
+                && UNSUPPORTED.matcher(String.valueOf(cause.getMessage())).find();
+    }
+
+    /** Returns whether the server requires the keys of a request to share a slot. */
+    static boolean isCrossSlot(Throwable failure) {
+        return CROSS_SLOT.matcher(String.valueOf(unwrap(failure).getMessage())).find();
+    }
+
+    /** Returns whether a node of a cluster has named another node as the owner of a slot. */
+    static boolean isMoved(Throwable failure) {
+        return code(unwrap(failure)).equals("MOVED");
     }
 
     /** Returns whether another server may be responsible for the request. */

@@ -3,6 +3,7 @@ package io.distsync.backend.redis.internal.connection;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.redis.internal.script.Sha1;
+import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.Arrays;
@@ -51,7 +52,7 @@ public record Primaries(String layout, List<Server> servers) {
 
     /** Reads the primaries. The result fails while a slot migrates or has no known server. */
     public static CompletionStage<Primaries> read(Topology topology, Names names) {
-        if (!names.isCluster()) {
+        if (names.sharding() != Sharding.CLUSTER) {
             return topology.on(
                     names.slotOfSlotList(),
                     server -> CompletableFuture.completedFuture(new Primaries("0", List.of(server))));

@@ -123,7 +123,8 @@ public final class Server {
         return loaded.scripts();
     }
 
-    private <R> CompletionStage<R> onSession(Function<Session, CompletionStage<R>> request) {
+    /** Runs a request that depends on the incarnation of the server. */
+    public <R> CompletionStage<R> onSession(Function<Session, CompletionStage<R>> request) {
         return sessions.withSession(session -> request.apply(session).whenComplete((reply, failure) -> {
             if (failure != null) {
                 sessions.onCommandFailure(session, Failures.unwrap(failure));

@@ -3,6 +3,7 @@ package io.distsync.backend.redis.internal.connection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.redis.internal.script.Scripts;
+import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.error.RejectedException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
@@ -25,26 +26,25 @@ public final class ServerCheck {
 
     private static final String NO_SCRIPT = "0".repeat(40);
     private static final byte[] NOTHING = {};
-    private static final byte[][] NO_KEYS = {};
 
-    private final String permissionScript = Scripts.load("rights.lua");
+    private final ServerScript permissionScript = new ServerScript(Scripts.load("rights.lua"), ScriptOutputType.VALUE);
     private final String prefix;
     private final String channels;
-    private final boolean sharded;
+    private final Sharding sharding;
     private final boolean broadcast;
     private final boolean replicated;
 
     /**
      * @param prefix the prefix of all keys
      * @param channels the prefix of all channels
-     * @param sharded whether the server must belong to a cluster
+     * @param sharding the expected kind of server
      * @param broadcast whether there is an outbox
      * @param replicated whether commits wait for Redis replicas
      */
-    public ServerCheck(String prefix, String channels, boolean sharded, boolean broadcast, boolean replicated) {
+    public ServerCheck(String prefix, String channels, Sharding sharding, boolean broadcast, boolean replicated) {
         this.prefix = prefix;
         this.channels = channels;
-        this.sharded = sharded;
+        this.sharding = sharding;
         this.broadcast = broadcast;
         this.replicated = replicated;
     }
@@ -59,25 +59,26 @@ public final class ServerCheck {
         byte[] channel = ascii(channels + "{a}");
         List<CompletableFuture<String>> missing = new ArrayList<>();
         missing.add(missingForScripts(commands));
-        missing.add(nameIfDenied(commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, NO_KEYS), "EVALSHA"));
-        if (sharded) {
+        missing.add(nameIfDenied(commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, new byte[0][]), "EVALSHA"));
+        if (sharding.hasSlots()) {
             missing.add(nameIfDenied(commands.ssubscribe(channel), "SSUBSCRIBE on channels " + channels + "*"));
             missing.add(nameIfDenied(commands.sunsubscribe(channel), "SUNSUBSCRIBE"));
         } else {
             missing.add(nameIfDenied(commands.subscribe(channel), "SUBSCRIBE on channels " + channels + "*"));
             missing.add(nameIfDenied(commands.unsubscribe(channel), "UNSUBSCRIBE"));
-            missing.add(requireStandalone(commands));
         }
         if (replicated) {
             // A time to live of 0 is invalid, so the command writes nothing.
             missing.add(nameIfDenied(commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING), "PSETEX"));
-            missing.add(nameIfDenied(commands.waitForReplication(0, 0), "WAIT"));
+            missing.add(missingForReplicas(commands));
         }
+        CompletionStage<?> kind = ShardingCheck.run(commands, prefix, sharding);
         return CompletableFuture.allOf(missing.toArray(CompletableFuture[]::new))
                 .thenRun(() -> requireNone(missing.stream()
                         .map(CompletableFuture::join)
                         .filter(permission -> !permission.isEmpty())
-                        .collect(Collectors.joining(", "))));
+                        .collect(Collectors.joining(", "))))
+                .thenCompose(permitted -> kind.thenAccept(expected -> {}));
     }
 
     private void requireNone(String missing) {
@@ -87,12 +88,12 @@ public final class ServerCheck {
         }
     }
 
-    /** Returns the missing permissions for the keys of the prefix, as {@code permissionScript.lua} reports them. */
+    /** Returns the missing permissions for the keys of the prefix, as {@code rights.lua} reports them. */
     private CompletableFuture<String> missingForScripts(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
-        CompletionStage<byte[]> reply = commands.eval(
-                permissionScript,
-                ScriptOutputType.VALUE,
-                NO_KEYS,
+        boolean sharded = sharding.hasSlots();
+        CompletionStage<byte[]> reply = permissionScript.run(
+                commands,
+                ascii(prefix + "kv:{a}"),
                 ascii(prefix),
                 ascii(channels),
                 ascii(sharded ? "SPUBLISH" : "PUBLISH"),
@@ -107,22 +108,23 @@ public final class ServerCheck {
                         throw new RejectedException("the server does not have EVAL; if it is a sentinel, use"
                                 + " RedisURI.Builder.sentinel, or spring.data.redis.sentinel.nodes with Spring Boot");
                     }
+                    if (Failures.isUnsupported(failure)) {
+                        throw new RejectedException("it refuses a script: " + Failures.reason(failure));
+                    }
                     return Failures.isPermissionDenied(failure) ? "EVAL" : "";
                 })
                 .toCompletableFuture();
     }
 
-    /** Fails on a cluster, which rejects these keys because they belong to different slots. */
-    private CompletableFuture<String> requireStandalone(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
-        byte[][] keys = {ascii(prefix + "due"), ascii(prefix + "floor"), ascii(prefix + "expiring")};
-        return commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, keys)
-                .handle((reply, failure) -> {
-                    if (failure != null && Failures.isClusterError(failure)) {
-                        throw new RejectedException("the server is a node of a Redis Cluster; use"
-                                + " RedisSyncBackend.builder(RedisClusterClient, RedisURI), or"
-                                + " spring.data.redis.cluster.nodes with Spring Boot");
+    private static CompletableFuture<String> missingForReplicas(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
+        return commands.waitForReplication(0, 0)
+                .thenApply(count -> "")
+                .exceptionally(failure -> {
+                    if (Failures.isUnsupported(failure)) {
+                        throw new RejectedException(
+                                "it refuses WAIT, which sync.redis.replicas needs: " + Failures.reason(failure));
                     }
-                    return "";
+                    return Failures.isPermissionDenied(failure) ? "WAIT" : "";
                 })
                 .toCompletableFuture();
     }

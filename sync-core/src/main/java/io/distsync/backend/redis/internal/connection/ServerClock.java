@@ -14,11 +14,8 @@ import java.util.stream.IntStream;
 /** Reads the wall clock of a primary. On a cluster, it asks the connected primary with the lowest slot. */
 public final class ServerClock {
 
-    /**
-     * Some managed servers permit {@code TIME} only in scripts. The handshake has checked that this user may run it there.
-     * The script names no key, so a slot migration does not affect it.
-     */
-    private static final String SCRIPT = "return redis.call('TIME')";
+    /** Some managed servers permit {@code TIME} only in scripts. The handshake has checked that this user may run it there. */
+    private static final ServerScript SCRIPT = new ServerScript("return redis.call('TIME')", ScriptOutputType.MULTI);
 
     private final Topology topology;
     private final Names names;
@@ -29,7 +26,8 @@ public final class ServerClock {
     }
 
     public CompletionStage<Instant> read() {
-        return topology.on(slot(), ServerClock::readFrom)
+        int slot = slot();
+        return topology.on(slot, server -> readFrom(server, names.floor(slot)))
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(Failures.ofQuery("the read of the clock of Redis", failure)));
     }
@@ -44,8 +42,8 @@ public final class ServerClock {
         return server != null && server.isConnected();
     }
 
-    private static CompletionStage<Instant> readFrom(Server server) {
-        return server.call(commands -> commands.<List<byte[]>>eval(SCRIPT, ScriptOutputType.MULTI))
+    private static CompletionStage<Instant> readFrom(Server server, byte[] key) {
+        return server.call(commands -> SCRIPT.<List<byte[]>>run(commands, key))
                 .thenApply(time ->
                         Instant.ofEpochSecond(number(time.get(0))).plus(number(time.get(1)), ChronoUnit.MICROS));
     }

@@ -23,6 +23,9 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
 
     private static final int REPLICATION_ID_DIGITS = 16;
 
+    /** Takes the place of the replication id. Topics store it, so all nodes must use the same text. */
+    private static final String ANONYMOUS = "anonymous";
+
     /** This is enough for topics in use. An older incarnation counts as a restart, which is always safe. */
     private static final int MAX_FORMER_INCARNATIONS = 16;
 
@@ -48,12 +51,26 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
         return parse(new String(info, StandardCharsets.UTF_8));
     }
 
-    public String runId() {
+    String runId() {
         return fields.getOrDefault("run_id", "");
     }
 
     public String replicationId() {
         return fields.getOrDefault("master_replid", "");
+    }
+
+    /** Returns a copy whose incarnation never changes. */
+    ServerInfo asAnonymous() {
+        return with(Map.of("run_id", "", "master_replid", ANONYMOUS));
+    }
+
+    boolean isAnonymous() {
+        return replicationId().equals(ANONYMOUS);
+    }
+
+    /** Returns whether the other reply can come from the same server process. */
+    public boolean mayBeSameProcess(ServerInfo other) {
+        return isAnonymous() || runId().equals(other.runId());
     }
 
     boolean isPrimary() {
@@ -118,8 +135,9 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
                     + (clustered ? "a cluster has to be 7.0 or newer" : "6.2 or newer is needed"));
         }
         if (replicationId().isEmpty()) {
-            throw new RejectedException("its INFO has no master_replid, so a restart or failover could go unnoticed"
-                    + " and end locks too early; if a proxy leaves the field out, connect to the server itself");
+            throw new RejectedException("its INFO has no master_replid, so a restart or failover could go unnoticed."
+                    + " If it loses writes, a lock can then end early and a fencing token can repeat; to accept this, set"
+                    + " sync.redis.allow-undetected-failovers=true, or call allowUndetectedFailovers() on the builder");
         }
         ServerCondition.requireNone(this);
     }
@@ -170,6 +188,9 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
         details.put("durability", durability());
         details.put("replicas", fields.getOrDefault("connected_slaves", "0"));
         details.put("eviction", fields.getOrDefault("maxmemory_policy", "unknown"));
+        if (isAnonymous()) {
+            details.put("failovers", "undetected");
+        }
         return details;
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param connectTimeout the limit for a whole connection attempt, including the handshake
  * @param replicas the number of Redis replicas that must confirm a commit, or 0
- * @param clustered whether the servers belong to a Redis Cluster
+ * @param clustered whether the keys are sharded, by a Redis Cluster or behind a proxy
  * @param holdsState whether the servers hold topics, and not only caches
  */
 public record ServerSettings(
@@ -17,6 +17,7 @@ public record ServerSettings(
         int replicas,
         Duration replicaTimeout,
         boolean clustered,
+        IdentityRule identity,
         boolean holdsState) {
 
     /** The number of missed heartbeats that ends a session. A single miss may only mean that this process is slow. */
@@ -25,7 +26,7 @@ public record ServerSettings(
     public static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
     public ServerSettings forCachesOnly() {
-        return new ServerSettings(heartbeat, connectTimeout, 0, replicaTimeout, clustered, false);
+        return new ServerSettings(heartbeat, connectTimeout, 0, replicaTimeout, clustered, identity, false);
     }
 
     /** Returns the time within which heartbeats detect a silent connection. */

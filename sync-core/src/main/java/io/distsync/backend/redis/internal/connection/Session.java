@@ -46,7 +46,7 @@ public record Session(
         this(commandConnection, channelConnection, confirmations, info, scripts, new AtomicReference<>());
     }
 
-    RedisAsyncCommands<byte[], byte[]> commands() {
+    public RedisAsyncCommands<byte[], byte[]> commands() {
         return commandConnection.async();
     }
 

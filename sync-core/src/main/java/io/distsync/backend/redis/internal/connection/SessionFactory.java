@@ -96,7 +96,7 @@ public final class SessionFactory {
     }
 
     /** Returns the session, or fails if the other connection leads to a different server. */
-    private static CompletionStage<Session> requireSameServer(
+    private CompletionStage<Session> requireSameServer(
             CompletionStage<Session> pending, StatefulRedisConnection<byte[], byte[]> other) {
         return pending.thenCombine(readInfo(other.async()), (session, identity) -> {
             if (!identity.incarnation().equals(session.info().incarnation())) {
@@ -121,8 +121,8 @@ public final class SessionFactory {
         return connection;
     }
 
-    private static CompletionStage<ServerInfo> readInfo(RedisAsyncCommands<byte[], byte[]> commands) {
-        return commands.info().thenApply(ServerInfo::parse);
+    private CompletionStage<ServerInfo> readInfo(RedisAsyncCommands<byte[], byte[]> commands) {
+        return commands.info().thenApply(ServerInfo::parse).thenApply(settings.identity()::apply);
     }
 
     /** Adds the {@code appendfsync} setting, which INFO lacks, if the user may read the configuration. */

@@ -255,7 +255,8 @@ public final class SessionManager implements Heartbeat.Listener {
     }
 
     public static void logUnreachable(String name, Throwable cause) {
-        RedisLogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
+        String verb = Failures.ofServer(name, cause) instanceof RejectedException ? "used" : "reached";
+        RedisLogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be {}: {}", name, verb, Failures.reason(cause));
     }
 
     public static void logLost(String name, Throwable cause) {

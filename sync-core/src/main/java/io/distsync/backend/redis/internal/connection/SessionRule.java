@@ -33,7 +33,9 @@ final class SessionRule {
         if (!reported.isPrimary()) {
             return HeartbeatStep.DROP;
         }
-        return reported.replicationId().equals(session.replicationId()) ? HeartbeatStep.CONFIRM : HeartbeatStep.REFRESH;
+        return session.isAnonymous() || reported.replicationId().equals(session.replicationId())
+                ? HeartbeatStep.CONFIRM
+                : HeartbeatStep.REFRESH;
     }
 
     static RefreshStep afterRefresh(ServerInfo previous, ServerInfo refreshed) {

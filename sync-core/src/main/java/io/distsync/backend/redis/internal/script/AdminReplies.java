@@ -18,9 +18,6 @@ import java.util.Optional;
 /** Parses the replies of the scripts that {@code RedisStoreAdmin} runs, under the rules of {@link Replies}. */
 public final class AdminReplies {
 
-    /** One step of a scan, with the position at which the scan continues. */
-    public record ScanStep(String next, List<?> found) {}
-
     private AdminReplies() {}
 
     public static Optional<TopicDetails> details(String topic, List<?> reply) {
@@ -55,23 +52,22 @@ public final class AdminReplies {
     }
 
     public static FenceListing fences(String topic, List<?> reply) {
-        Replies.kind(topic, reply);
-        ScanStep step = scanStep(reply);
-        Map<String, Version> tokens = new HashMap<>();
-        for (int i = 0; i < step.found().size(); i += 2) {
-            String field = KeyEncoding.decode(Replies.bytes(step.found(), i));
-            tokens.put(field.substring(1), Replies.version(step.found(), i + 1));
+        if (Replies.kind(topic, reply).equals("N")) {
+            throw denied("HSCAN", Replies.text(reply, 1));
         }
-        return new FenceListing(tokens, step.next().equals(ScanCursor.BOUNDARY) ? null : step.next());
+        String next = Replies.text(reply, 1);
+        List<?> found = Replies.list(reply, 2);
+        Map<String, Version> tokens = new HashMap<>();
+        for (int i = 0; i < found.size(); i += 2) {
+            String field = KeyEncoding.decode(Replies.bytes(found, i));
+            tokens.put(field.substring(1), Replies.version(found, i + 1));
+        }
+        return new FenceListing(tokens, next.equals(ScanCursor.BOUNDARY) ? null : next);
     }
 
-    public static ScanStep scanStep(List<?> reply) {
-        if (Replies.text(reply, 0).equals("N")) {
-            String command = Replies.text(reply, 1);
-            throw new RejectedException("Redis refuses " + command + ", which the inventory, backups and restores need;"
-                    + " permit this command for the user: " + Replies.text(reply, 2));
-        }
-        return new ScanStep(Replies.text(reply, 1), Replies.list(reply, 2));
+    public static RejectedException denied(String command, String reason) {
+        return new RejectedException("Redis refuses " + command + ", which the inventory, backups and restores need;"
+                + " permit this command for the user: " + reason);
     }
 
     /** Returns whether the script applied the part. */

@@ -42,7 +42,9 @@ public final class CacheScripts {
         general = resolve(GENERAL, sharded);
         write = resolve(WRITE, sharded);
         for (Script script : List.of(general, write)) {
-            var unused = commands.eval(script.text(), ScriptOutputType.INTEGER, new byte[0][]);
+            var unused = commands.eval(script.text(), ScriptOutputType.INTEGER, new byte[0][])
+                    .exceptionallyCompose(
+                            needsKey -> commands.scriptLoad(script.text()).thenApply(digest -> 0));
         }
     }
 

@@ -119,7 +119,8 @@ public final class LoadScript {
 
     private static void addList(List<byte[]> arguments, Stream<byte[]> elements) {
         List<byte[]> list = elements.toList();
-        arguments.add(ascii(list.size()));
-        arguments.addAll(list);
+        MessagePack.Pieces packed = new MessagePack.Pieces(list.size());
+        list.forEach(packed::add);
+        arguments.addAll(packed.end());
     }
 }

@@ -15,6 +15,7 @@ public final class Names {
     private final String prefix;
     private final String channel;
     private final boolean broadcast;
+    private final Sharding sharding;
 
     /** A hash tag for each slot, or {@code null} without a cluster. */
     private final String @Nullable [] tags;
@@ -23,11 +24,12 @@ public final class Names {
      * @param database the database number; channel names include it, because all databases share the channels
      * @param broadcast whether there is a {@code Broadcaster}, and therefore an outbox
      */
-    public Names(String prefix, boolean cluster, int database, boolean broadcast) {
+    public Names(String prefix, Sharding sharding, int database, boolean broadcast) {
         this.prefix = prefix;
         this.broadcast = broadcast;
         this.channel = channelPrefix(prefix, database);
-        this.tags = cluster ? tags() : null;
+        this.sharding = sharding;
+        this.tags = sharding.hasSlots() ? tags() : null;
     }
 
     /** Returns the smallest base-36 number that hashes to each slot. */
@@ -45,6 +47,11 @@ public final class Names {
         return tags;
     }
 
+    public Sharding sharding() {
+        return sharding;
+    }
+
+    /** Returns whether the keys have the layout of a cluster, which also applies behind a proxy. */
     public boolean isCluster() {
         return tags != null;
     }
@@ -71,42 +78,55 @@ public final class Names {
                 due(slot),
                 floor(slot),
                 expiring(slot));
-        return isCluster() ? append(keys, key("never:{" + topic + "}")) : keys;
+        if (broadcast) {
+            keys = append(keys, savedCommits(slot), savedRecords(slot));
+        }
+        return isCluster() ? append(withPlaces(keys, topic), key("never:{" + topic + "}")) : keys;
     }
 
     /** Returns the keys of {@code put.lua}. */
     public byte[][] putKeys(String topic) {
-        return withOutbox(slot(topic), state(topic), stream(topic), requests(topic), olderRequests(topic));
+        byte[][] keys = {state(topic), stream(topic), requests(topic), olderRequests(topic)};
+        return withOutbox(slot(topic), withPlaces(keys, topic));
     }
 
     /** Returns the keys of {@code queue.lua}. */
     public byte[][] queueKeys(String topic) {
         int slot = slot(topic);
-        return withOutbox(
-                slot,
-                state(topic),
-                stream(topic),
-                requests(topic),
-                olderRequests(topic),
-                leases(topic),
-                names(topic),
-                due(slot),
-                expiring(slot));
+        byte[][] keys = {
+            state(topic),
+            stream(topic),
+            requests(topic),
+            olderRequests(topic),
+            leases(topic),
+            names(topic),
+            due(slot),
+            expiring(slot)
+        };
+        return withOutbox(slot, withPlaces(keys, topic));
+    }
+
+    /**
+     * Adds the keys of {@code places.lua} for a proxy, which requires a script to declare all keys. A cluster must not see
+     * them, because it rejects a script with a missing key while the slot migrates.
+     */
+    private byte[][] withPlaces(byte[][] keys, String topic) {
+        return sharding == Sharding.PROXY ? append(keys, turns(topic), state(topic), leases(topic)) : keys;
     }
 
     private byte[][] withOutbox(int slot, byte[]... keys) {
         return broadcast ? append(keys, outbox(slot)) : keys;
     }
 
-    private static byte[][] append(byte[][] keys, byte[] last) {
-        byte[][] all = Arrays.copyOf(keys, keys.length + 1);
-        all[keys.length] = last;
+    private static byte[][] append(byte[][] keys, byte[]... more) {
+        byte[][] all = Arrays.copyOf(keys, keys.length + more.length);
+        System.arraycopy(more, 0, all, keys.length, more.length);
         return all;
     }
 
     /** Returns the keys of {@code turn.lua}. */
     public byte[][] turnKeys(String topic) {
-        return new byte[][] {key("turns:{" + topic + "}")};
+        return withPlaces(new byte[][] {turns(topic)}, topic);
     }
 
     /** Returns the keys of {@code page.lua}. */
@@ -141,6 +161,10 @@ public final class Names {
         return key("stream:{" + topic + "}");
     }
 
+    private byte[] turns(String topic) {
+        return key("turns:{" + topic + "}");
+    }
+
     private byte[] requests(String topic) {
         return key("req:{" + topic + "}");
     }
@@ -160,6 +184,24 @@ public final class Names {
     /** Returns the key of the commits without a confirmed broadcast, sorted by time. */
     public byte[] outbox(int slot) {
         return key("outbox" + tag(slot));
+    }
+
+    /** Returns the keys of {@code outbox.lua}. */
+    public byte[][] outboxKeys(int slot) {
+        return new byte[][] {outbox(slot), savedCommits(slot), savedRecords(slot)};
+    }
+
+    /** Returns the keys with which {@code outbox.lua} reads a commit. */
+    public byte[][] outboxKeysWithLog(String topic) {
+        return append(outboxKeys(slot(topic)), stream(topic));
+    }
+
+    private byte[] savedCommits(int slot) {
+        return key("outbox:saved" + tag(slot));
+    }
+
+    private byte[] savedRecords(int slot) {
+        return key("outbox:records" + tag(slot));
     }
 
     /** Returns the key of the number that every new epoch exceeds. */

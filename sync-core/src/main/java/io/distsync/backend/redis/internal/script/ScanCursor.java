@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.script;
 
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param layout the layout of the primaries for which {@code primary} is valid
  * @param primary the index of the server that is being scanned
- * @param position the position on that server, as {@code common.lua} defines it
+ * @param position a digest of the incarnation of that server, and the cursor of its SCAN
  */
 public record ScanCursor(String layout, int primary, String position) {
 
@@ -18,7 +19,7 @@ public record ScanCursor(String layout, int primary, String position) {
 
     public static final ScanCursor START = new ScanCursor("0", 0, BOUNDARY);
 
-    private static final Pattern POSITION = Pattern.compile("0|[0-9a-f]{12}-\\d{1,19}");
+    private static final Pattern POSITION = Pattern.compile("0|[0-9a-f]{12}-\\d{1,64}");
     private static final Pattern CURSOR = Pattern.compile("([0-9a-f]{1,16})\\.(\\d{1,5})\\.(" + POSITION + ")");
 
     /** Parses the cursor of a listing of topics. */
@@ -48,9 +49,21 @@ public record ScanCursor(String layout, int primary, String position) {
         return layout.equals(currentLayout) && primary < primaries ? this : new ScanCursor(currentLayout, 0, BOUNDARY);
     }
 
-    /** Returns the cursor after a step that has ended at the given position. */
-    public ScanCursor advance(String next) {
-        return new ScanCursor(layout, next.equals(BOUNDARY) ? primary + 1 : primary, next);
+    /** Returns the argument for SCAN. Each server process orders its keys differently, so another one starts again. */
+    public String argumentFor(String incarnation) {
+        String server = digest(incarnation);
+        return position.startsWith(server) ? position.substring(server.length()) : BOUNDARY;
+    }
+
+    /** Returns the cursor after a step for which SCAN has returned {@code next}. */
+    public ScanCursor advance(String incarnation, String next) {
+        return next.equals(BOUNDARY)
+                ? new ScanCursor(layout, primary + 1, BOUNDARY)
+                : new ScanCursor(layout, primary, digest(incarnation) + next);
+    }
+
+    private static String digest(String incarnation) {
+        return HexFormat.of().formatHex(Sha1.of(ScriptArguments.ascii(incarnation)), 0, 6) + "-";
     }
 
     public String text() {

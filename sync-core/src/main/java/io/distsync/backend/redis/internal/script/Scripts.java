@@ -39,7 +39,6 @@ public final class Scripts {
         SWEEP,
         DUE,
         OUTBOX,
-        SCAN,
         DESCRIBE,
         PEEK,
         SEEK,
@@ -69,6 +68,12 @@ public final class Scripts {
      */
     public record Script(String text, String digest) {}
 
+    /** The memory that the saved commits of one slot may use. The ids in its outbox may use as much again. */
+    public static final int OUTBOX_BYTES = 64 << 20;
+
+    /** The memory that Redis needs for an id in a sorted set or a hash, approximately. */
+    private static final int ID_BYTES = 128;
+
     /** The scripts that do not start with {@code topic.lua}. */
     private static final Set<Kind> STAND_ALONE = EnumSet.of(
             Kind.UPDATE,
@@ -80,7 +85,6 @@ public final class Scripts {
             Kind.RENEW,
             Kind.DUE,
             Kind.OUTBOX,
-            Kind.SCAN,
             Kind.RAISE);
 
     /** The scripts that run inside {@code handover.lua}. */
@@ -111,10 +115,12 @@ public final class Scripts {
                 .replace("@prefix@", prefix)
                 .replace("@channel@", channel)
                 .replace("@hex@", HEX)
+                .replace("@outbox-bytes@", Integer.toString(OUTBOX_BYTES))
+                .replace("@id-bytes@", Integer.toString(ID_BYTES))
                 .replace("@lifetime@", Long.toString(Turns.PLACE_LIFETIME.toMillis()))
                 .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")
                 .replace("@followed@", sharded ? "SHARDNUMSUB" : "NUMSUB");
-        String prelude = prepare.apply(load("topic.lua"));
+        String prelude = prepare.apply((broadcast ? load("unsent.lua") : "") + load("topic.lua"));
         String frame = load("handover.lua");
         for (Kind kind : Kind.values()) {
             String text = (STAND_ALONE.contains(kind) ? "" : prelude) + prepare.apply(load(kind.resource()));

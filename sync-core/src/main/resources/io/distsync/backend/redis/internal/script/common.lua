@@ -93,13 +93,19 @@ end
 -- @include publish
 -- @end
 
--- Falls back unless one command can trim the log.
--- Reads stream, epoch.
+-- Falls back unless one command can trim the log, and the trimmed commits have certainly been broadcast.
+-- Reads stream, epoch, from.
 -- @section trimmable
 local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
 if not oldest or match(oldest[1], '^%d+') ~= epoch then
   return {'G'} -- the log is missing or starts in an earlier epoch
 end
+for i, member in ipairs(redis.pcall('ZRANGE', KEYS[#KEYS], '0', '511')) do -- @broadcast
+  local last, topic = match(member, '^%d+%-(%d+) (.*)$') -- @broadcast
+  if i == 512 or topic == ARGV[1] and last - from < 0 then -- @broadcast
+    return {'G'} -- @broadcast
+  end -- @broadcast
+end -- @broadcast
 -- @end
 
 -- Writes a record to the log. A script must not fall back after this section.
@@ -109,6 +115,7 @@ if type(redis.pcall('ZADD', KEYS[#KEYS], time, id .. ' ' .. ARGV[1])) ~= 'number
   return {'G'} -- @broadcast
 end -- @broadcast
 if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
+  redis.call('ZREM', KEYS[#KEYS], id .. ' ' .. ARGV[1]) -- @broadcast
   return {'G'} -- the log is missing or ahead of the state
 end
 -- @end
@@ -118,18 +125,4 @@ end
 -- @section publish
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
--- @end
-
--- scans: scan.lua and fences.lua ---------------------------------------------------------------------------------------
-
--- Makes one step of a scan and replies. Each server process orders its keys differently, so its cursors would skip keys
--- elsewhere. A position therefore names the incarnation, and the scan starts again on another one.
--- Reads command, position, scan.
--- @section scan-step
-local server = string.sub(redis.sha1hex('@incarnation@'), 1, 12)
-local step = scan(string.match(position, '^' .. server .. '%-(%d+)$') or '0')
-if step.err then
-  return {'N', command, step.err}
-end
-return {'S', step[1] == '0' and '0' or server .. '-' .. step[1], step[2]}
 -- @end

@@ -9,7 +9,7 @@ local function commit()
 end
 
 local reply = commit()
--- KEYS lacks this key, because Redis rejects a script with a missing key while its slot migrates.
+-- KEYS has this key only behind a proxy, because a cluster rejects a script with a missing key while its slot migrates.
 local queue = KEYS[1] and '@prefix@turns:{' .. ARGV[1] .. '}'
 if not queue or redis.pcall('EXISTS', queue) ~= 1 then
   return reply

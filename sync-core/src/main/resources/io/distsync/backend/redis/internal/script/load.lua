@@ -1,7 +1,7 @@
 -- Stores one part of a restored topic. This script starts with topic.lua.
 --
 -- ARGV[2..]  index of the part, 1 for the last part, idle time in ms (0: never), position, head after the part
---            seven lists, each of which starts with its length:
+--            seven lists in MessagePack, because hosted services limit the number of arguments:
 --              for each commit: stream id, log record before its time, log record after its time
 --              the fields and values of the entries; the score and key of each for the name index
 --              for each entry and each removed entry: key, time to live (0: no lease), 1 if the lease is fixed
@@ -40,34 +40,32 @@ if index == 0 and (hasLeftovers() or redis.call('EXISTS', S.kv) == 1) then
 end
 redis.call('HSET', S.kv, 'loading', text(index + 1) .. ' ' .. head)
 
-local at = 7
--- Returns the first and the last index of the next list in ARGV.
+local at = 6
 local function nextList()
-  local from = at + 1
-  at = from + tonumber(ARGV[at])
-  return from, at - 1
+  at = at + 1
+  return cmsgpack.unpack(ARGV[at])
 end
 
 -- Runs a command with the next list as its arguments. Returns false if the list is empty.
 local function applyList(command, key)
-  local from, to = nextList()
-  return from <= to and redis.call(command, key, unpack(ARGV, from, to)) and true
+  local list = nextList()
+  return #list > 0 and redis.call(command, key, unpack(list)) and true
 end
 
-local from, to = nextList()
-for i = from, to, 3 do
-  redis.call('XADD', S.stream, ARGV[i], 'c', ARGV[i + 1] .. text(S.now) .. ARGV[i + 2])
+local log = nextList()
+for i = 1, #log, 3 do
+  redis.call('XADD', S.stream, log[i], 'c', log[i + 1] .. text(S.now) .. log[i + 2])
 end
 applyList('HSET', S.kv)
 applyList('ZADD', S.names)
-from, to = nextList()
-for i = from, to, 3 do
-  local ttl = tonumber(ARGV[i + 1])
+local leases = nextList()
+for i = 1, #leases, 3 do
+  local ttl = tonumber(leases[i + 1])
   if ttl > 0 then
-    redis.call('ZADD', S.leases, text(S.now + ttl), ARGV[i])
-    S.longestTtl = math.max(S.longestTtl, ARGV[i + 2] == '1' and 1 or ttl)
+    redis.call('ZADD', S.leases, text(S.now + ttl), leases[i])
+    S.longestTtl = math.max(S.longestTtl, leases[i + 2] == '1' and 1 or ttl)
   elseif S.longestTtl > 0 then
-    redis.call('ZREM', S.leases, ARGV[i])
+    redis.call('ZREM', S.leases, leases[i])
   end
 end
 applyList('HDEL', S.kv)

@@ -18,6 +18,7 @@ end
 -- XTRIM would only mark the commits that share a stream node with the last one, and keep their bytes.
 local last = redis.call('XREVRANGE', S.stream, '+', '-', 'COUNT', 1)[1]
 ignoreMemoryLimit()
+pcall(saveUnsent, S.revision + 1) -- @broadcast
 redis.call('UNLINK', S.stream, S.young, S.old)
 if last and match(last[2][2], '^[DX]+ ') then
   redis.call('XADD', S.stream, last[1], 'c', last[2][2])

@@ -46,7 +46,8 @@ need('old:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'UNLINK'})
 need('floor', {'GET'}, {'SET', 'v', 'none'}, {'STRLEN'})
 local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring'}
 if ARGV[5] == 'yes' then
-  sorted[5] = 'outbox'
+  sorted[5], sorted[6] = 'outbox', 'outbox:saved'
+  need('outbox:records', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'})
   need('outbox', {'ZREMRANGEBYRANK', '0', '0'})
 end
 for _, name in ipairs(sorted) do
@@ -84,6 +85,8 @@ if not allows('PUBSUB', ARGV[4], channel) then
 end
 if not allows('TIME') then
   name('TIME')
+else
+  redis.call('TIME') -- a hosted service can forbid in scripts what the ACL permits
 end
 if not allows('INFO', 'server') then
   name('INFO')

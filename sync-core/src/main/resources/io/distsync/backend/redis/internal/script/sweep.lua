@@ -55,6 +55,7 @@ if S.idle > 0 and S.fenced == '0' then
       nextSweep = tonumber(vacantSince) + tonumber(ARGV[2])
     else
       redis.call('SET', S.floor, text(math.max(tonumber(redis.call('GET', S.floor) or 0), S.epoch)))
+      pcall(saveUnsent, S.revision + 1) -- @broadcast
       redis.call('UNLINK', S.kv, S.stream, S.young, S.old, S.leases, S.names)
       redis.call('HSET', S.kv, 'dropped', text(S.epoch))
       redis.call('PEXPIRE', S.kv, DROP_MARK_MILLIS) -- outlasts all retries of earlier requests

@@ -2,7 +2,7 @@
 -- The file is long because its local functions share the state of one script run, and Redis scripts have no modules.
 --
 -- KEYS     state, log, requests (younger generation), requests (older generation), leases, names, due topics,
---          epoch floor, topics with leases; with a broadcaster also the outbox
+--          epoch floor, topics with leases; with a broadcaster also the three keys of outbox.lua
 -- ARGV[1]  topic
 -- Every general script may also reply:
 --          T(ype), key, expected type, actual type
@@ -327,6 +327,7 @@ local function trim()
     return e, r, tonumber(match(commit[2][2], '^%a+ %x+ %S+ (%d+)') or 0) -- a malformed entry counts as oldest
   end
   if S.age == 0 then
+    pcall(saveUnsent, from) -- @broadcast
     for _ = 1, 8 do
       local e, last = parts(redis.call('XRANGE', S.stream, '-', '+', 'COUNT', 1)[1])
       if e == S.epoch then
@@ -343,6 +344,7 @@ local function trim()
   for i = 1, #oldest do
     local _, last, at = parts(oldest[i])
     if last >= from or S.now - at < S.age or i == #oldest then
+      pcall(saveUnsent, last) -- @broadcast
       redis.call('XTRIM', S.stream, 'MINID', oldest[i][1])
       return
     end

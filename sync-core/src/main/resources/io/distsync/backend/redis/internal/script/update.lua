@@ -42,6 +42,7 @@ if not remembered[1] or remembered[2] or (ARGV[6] ~= '0' and ARGV[5] - generatio
 end
 if keepFrom then
   local epoch = ARGV[4]
+  local from = tonumber(match(keepFrom, '%d+$')) -- @broadcast
   -- @include trimmable
 end
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.redis.RedisTestCase;
 import io.distsync.backend.redis.internal.script.Scripts;
+import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
@@ -29,8 +30,8 @@ class SessionManagerTest extends RedisTestCase {
 
     @BeforeEach
     void create() {
-        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false, true);
-        ServerCheck check = new ServerCheck("", "watch:", false, false, false);
+        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false, IdentityRule.REQUIRED, true);
+        ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false, false);
         Scripts scripts = new Scripts("", "watch:", false, false, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
         SessionFactory factory = new SessionFactory(connector, scripts, settings);

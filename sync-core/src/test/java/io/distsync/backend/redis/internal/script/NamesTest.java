@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class NamesTest {
 
-    private static final Names CLUSTER = new Names("shop:", true, 0, true);
-    private static final Names SINGLE = new Names("", false, 3, false);
+    private static final Names CLUSTER = new Names("shop:", Sharding.CLUSTER, 0, true);
+    private static final Names SINGLE = new Names("", Sharding.NONE, 3, false);
 
     private static final String TOPIC_CHARACTERS =
             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:/";
@@ -55,9 +55,11 @@ class NamesTest {
             shared.retainAll(texts(CLUSTER.keys(other)));
 
             if (one.equals(other)) {
-                assertThat(shared).hasSize(11);
+                assertThat(shared).hasSize(13);
             } else {
-                assertThat(shared).allMatch(name -> name.matches("shop:(due|expiring|floor|outbox):\\{[0-9a-z]+}"));
+                assertThat(shared)
+                        .allMatch(name ->
+                                name.matches("shop:(due|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
             }
         });
     }

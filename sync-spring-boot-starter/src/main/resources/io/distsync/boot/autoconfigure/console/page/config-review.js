@@ -52,9 +52,11 @@ function difference({ added, replaced, removed }) {
   return lines.length === 0 ? notice('idle', 'No value changes.') : h('div.difference', {}, lines);
 }
 
-function warnings({ overridden, unbound, warnings: others }) {
+function warnings({ overridden, restartRequired = [], unbound, warnings: others }) {
+  const shadowed = Object.keys(overridden);
   return [
-    overridden.length > 0 && notice('warn', 'Another source overrides these keys on this node:', overridden.join(', ')),
+    shadowed.length > 0 && notice('warn', 'Another source overrides these keys on this node:', shadowed.join(', ')),
+    restartRequired.length > 0 && notice('warn', 'These values take effect only after a restart:', restartRequired.join('; ')),
     unbound.length > 0 && notice('warn', 'Nothing on this node reads these keys. Check their spelling:', unbound.join(', ')),
     others.map((text) => notice('warn', 'Warning.', sentence(text))),
   ];

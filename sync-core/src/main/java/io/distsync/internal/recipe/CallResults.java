@@ -1,0 +1,80 @@
+package io.distsync.internal.recipe;
+
+import io.distsync.internal.log.LogEvent;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Extends the scope of a call, such as a lock, to the work that its result stands for. */
+public final class CallResults {
+
+    private static final Logger log = LoggerFactory.getLogger(CallResults.class);
+    private static final Set<String> PUBLISHERS =
+            Set.of("org.reactivestreams.Publisher", Flow.Publisher.class.getName());
+
+    /** Holds true for a type whose work cannot be awaited, until it is reported. */
+    private static final ClassValue<AtomicBoolean> UNREPORTED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean(Future.class.isAssignableFrom(type) || isPublisher(type));
+        }
+    };
+
+    private CallResults() {}
+
+    /** Returns whether the result is a stage. Reports any other kind of unfinished work, once for each type. */
+    public static boolean isStage(@Nullable Object result, String method) {
+        if (result instanceof CompletionStage) {
+            return true;
+        }
+        if (result != null
+                && UNREPORTED.get(result.getClass()).get()
+                && !(result instanceof Future<?> future && future.isDone())
+                && UNREPORTED.get(result.getClass()).getAndSet(false)) {
+            LogEvent.RESULT_NOT_AWAITED
+                    .on(log)
+                    .log(
+                            "The function of {} has returned a {}, whose work runs outside that call. Return a CompletionStage, such as mono.toFuture()",
+                            method,
+                            result.getClass().getName());
+        }
+        return false;
+    }
+
+    /**
+     * Releases a hold when the result of its call is complete. A plain future is replaced by one that also waits for the
+     * release, so that its caller finds the hold free. Any other stage must keep its type.
+     */
+    @SuppressWarnings("unchecked") // Both futures have the same class and the same value.
+    public static <R> R releasingAfter(
+            R result, String method, Runnable release, Supplier<CompletableFuture<?>> releaseAsync) {
+        if (!isStage(result, method) || (isPlain(result) && ((Future<?>) result).isDone())) {
+            release.run();
+            return result;
+        }
+        CompletionStage<?> stage = (CompletionStage<?>) result;
+        CompletionStage<?> released = stage.handle((value, failure) -> true)
+                .thenCompose(completed -> releaseAsync.get())
+                .thenCompose(ignored -> stage);
+        return isPlain(result) ? (R) released : result;
+    }
+
+    private static boolean isPlain(Object stage) {
+        return stage.getClass() == CompletableFuture.class;
+    }
+
+    private static boolean isPublisher(@Nullable Class<?> type) {
+        return type != null
+                && (PUBLISHERS.contains(type.getName())
+                        || isPublisher(type.getSuperclass())
+                        || Stream.of(type.getInterfaces()).anyMatch(CallResults::isPublisher));
+    }
+}

@@ -1,0 +1,66 @@
+package io.distsync.internal.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.SyncService;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.lock.SyncLocks;
+import io.distsync.semaphore.SyncSemaphore;
+import io.distsync.semaphore.SyncSemaphores;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CallResultsTest {
+
+    private static final Duration BOUND = Duration.ofSeconds(30);
+
+    private final LocalSyncBackend backend = LocalSyncBackend.create();
+    private final SyncService service =
+            SyncService.builder(backend).timeout(BOUND).build();
+    private final SyncLocks locks = SyncLocks.using(service);
+    private final SyncSemaphores semaphores = SyncSemaphores.using(service);
+    private final CompletableFuture<String> work = new CompletableFuture<>();
+
+    @AfterEach
+    void close() {
+        locks.close();
+        semaphores.close();
+        service.close();
+        backend.close();
+    }
+
+    @Test
+    void lockIsHeldUntilTheReturnedFutureCompletes() {
+        CompletableFuture<String> result = locks.withLock("a", BOUND, grant -> work);
+        assertThat(locks.tryLock("a", Duration.ZERO)).isEmpty();
+
+        work.complete("done");
+
+        assertThat(result).succeedsWithin(BOUND).isEqualTo("done");
+        locks.runWithLock("a", Duration.ZERO, grant -> {});
+    }
+
+    @Test
+    void permitIsHeldUntilTheWorkFailsEvenIfTheCallerCancels() {
+        SyncSemaphore semaphore = semaphores.semaphore("a", 1);
+        semaphore.withPermit(BOUND, permit -> work).cancel(false);
+        assertThat(semaphore.tryAcquire(Duration.ZERO)).isEmpty();
+
+        work.completeExceptionally(new IllegalStateException("refused"));
+
+        semaphore.runWithPermit(BOUND, permit -> {});
+    }
+
+    @Test
+    void publisherDoesNotKeepTheLock() {
+        Flow.Publisher<String> lazy = subscriber -> {};
+
+        Object result = locks.withLock("a", BOUND, grant -> lazy);
+
+        assertThat(result).isSameAs(lazy);
+        locks.runWithLock("a", Duration.ZERO, grant -> {});
+    }
+}

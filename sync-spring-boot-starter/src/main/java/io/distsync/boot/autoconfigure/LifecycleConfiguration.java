@@ -1,0 +1,64 @@
+package io.distsync.boot.autoconfigure;
+
+import io.distsync.boot.internal.Readiness;
+import io.distsync.boot.internal.ShutdownTimes;
+import io.distsync.time.Scheduler;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+/** Ties the library to the life of the application. Each context of a hierarchy has its own beans. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(SyncLifecycleProperties.class)
+class LifecycleConfiguration {
+
+    @Bean
+    @Lazy(false)
+    Readiness syncReadiness(ApplicationContext context, SyncLifecycleProperties properties) {
+        return new Readiness(context, properties.readinessTimeout(), Scheduler.threaded("distsync-readiness"));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ContextLifetime syncContextLifetime(ApplicationContext context) {
+        return new ContextLifetime(context);
+    }
+
+    @Bean
+    ShutdownTimes syncShutdownTimes(SyncLifecycleProperties properties, Environment environment) {
+        return ShutdownTimes.of(properties.shutdownTimeout(), environment);
+    }
+
+    @Bean
+    StatusSection syncStartupSection(Readiness readiness) {
+        return new StartupSection(readiness);
+    }
+
+    private record StartupSection(Readiness readiness) implements StatusSection {
+
+        private static final Map<String, String> DETAILS =
+                Map.of("problem", "scheduled runs and projection switches wait for the application's runners");
+
+        @Override
+        public String name() {
+            return "startup";
+        }
+
+        @Override
+        public @Nullable Object describe(int limit) {
+            return readiness.isLate() ? DETAILS : null;
+        }
+
+        @Override
+        public @Nullable Report health() {
+            return readiness.isLate() ? new Report(Level.DEGRADED, DETAILS) : null;
+        }
+    }
+}

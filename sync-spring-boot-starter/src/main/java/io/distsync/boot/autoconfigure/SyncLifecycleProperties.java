@@ -1,0 +1,39 @@
+package io.distsync.boot.autoconfigure;
+
+import io.distsync.internal.message.Text;
+import java.time.Duration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for the startup and the shutdown.
+ *
+ * @param keepAlive Whether jobs, event handlers, projections and shard listeners keep the JVM alive until the context closes.
+ * @param readinessTimeout Maximum time for which scheduled runs and projection switches wait for the application's runners. From 0s to 365d.
+ * @param shutdownTimeout Maximum time for all waits of the library when the context closes. A longer timeout that is set for one kind of
+ *     work extends it. From 5s to 365d.
+ * @since 0.3.0
+ */
+@ConfigurationProperties("sync.lifecycle")
+public record SyncLifecycleProperties(
+        @DefaultValue("true") boolean keepAlive,
+        @DefaultValue("2m") Duration readinessTimeout,
+        @DefaultValue("25s") Duration shutdownTimeout) {
+
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
+
+    /** Validates the properties. */
+    public SyncLifecycleProperties {
+        requireTimeout("readiness-timeout", readinessTimeout, Duration.ZERO);
+        requireTimeout("shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5));
+    }
+
+    private static void requireTimeout(String setting, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(MAX_TIMEOUT) > 0) {
+            throw new InvalidSyncPropertyException(
+                    "sync.lifecycle." + setting,
+                    Text.of(value),
+                    "must be from " + Text.of(min) + " to " + Text.of(MAX_TIMEOUT));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.distsync.boot.kafka;
+
+import io.distsync.MapPage;
+import io.distsync.SyncMap;
+import io.distsync.Versioned;
+import io.distsync.backend.Selection;
+import io.distsync.backend.support.KeyEncoding;
+import io.distsync.internal.backend.VersionEncoding;
+import io.distsync.version.Version;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+
+/**
+ * An adapter that turns the records of a {@code @KafkaListener} into the newest state of each changed key.
+ *
+ * <p>A record only names the key. The state is read from the store, so a late, duplicate or foreign record never yields
+ * an outdated value, even after a restart or a rebalance. The handler receives the newest state at least once, and may
+ * miss intermediate states. The adapter remembers its reads for at most 10,000 keys, and skips the records that these
+ * reads have covered.
+ *
+ * <p>Only the headers of a record are used. Calls to the handler never overlap.
+ *
+ * @param <V> the type of the topic's values
+ * @since 0.3.0
+ */
+public final class LatestStates<V> {
+
+    private static final int REMEMBERED_KEYS = 10_000;
+
+    private final SyncMap<V> map;
+    private final BiConsumer<String, Versioned<V>> handler;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Guarded by the lock. The oldest delivery comes first. */
+    private final Map<String, Delivery> deliveries = new LinkedHashMap<>();
+
+    /** A successful call of the handler: the record that caused it, and the head at which the state was read. */
+    private record Delivery(String kafkaTopic, int partition, long offset, Version head) {
+
+        /** A repeated offset is not covered, because the listener or its transaction may have failed after the handler. */
+        boolean covers(ConsumerRecord<?, ?> record, Version version) {
+            return record.topic().equals(kafkaTopic)
+                    && record.partition() == partition
+                    && record.offset() > offset
+                    && version.epoch() == head.epoch()
+                    && !version.isNewerThan(head);
+        }
+    }
+
+    private LatestStates(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler) {
+        this.map = Objects.requireNonNull(map, "map");
+        this.handler = Objects.requireNonNull(handler, "handler");
+    }
+
+    /**
+     * Creates an adapter for one listener.
+     *
+     * @param map the topic to read; the caller closes it
+     * @param handler receives the key, which is empty for a single state, and its state. The state of a deleted or
+     *     expired key is not {@linkplain Versioned#present() present}.
+     */
+    public static <V> LatestStates<V> of(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler) {
+        return new LatestStates<>(map, handler);
+    }
+
+    /**
+     * Reads the state of the record's key, and calls the handler on this thread. Records of other topics are ignored.
+     * A failure of the read or of the handler propagates, so that the listener container can repeat the record.
+     *
+     * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
+     */
+    public void accept(ConsumerRecord<?, ?> record) {
+        Header topic = record.headers().lastHeader("sync-topic");
+        if (topic == null
+                || !Arrays.equals(topic.value(), KeyEncoding.encode(map.topic().name()))) {
+            return;
+        }
+        String format = header(record, "sync-format");
+        if (!format.equals("1")) {
+            throw new IllegalArgumentException("sync-format of a record must be 1, but is " + format);
+        }
+        String key = header(record, "sync-key");
+        Version version = VersionEncoding.parse(header(record, "sync-version"));
+        lock.lock();
+        try {
+            Delivery last = deliveries.get(key);
+            if (last == null || !last.covers(record, version)) {
+                deliver(key, record);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void deliver(String key, ConsumerRecord<?, ?> record) {
+        deliveries.remove(key);
+        MapPage<V> page = map.read(Selection.keys(key));
+        handler.accept(
+                key,
+                page.entries().isEmpty()
+                        ? absent(page.head())
+                        : page.entries().get(0).versioned());
+        deliveries.put(key, new Delivery(record.topic(), record.partition(), record.offset(), page.head()));
+        if (deliveries.size() > REMEMBERED_KEYS) {
+            deliveries.remove(deliveries.keySet().iterator().next());
+        }
+    }
+
+    @SuppressWarnings("NullAway") // The value of an absent entry may be null.
+    private Versioned<V> absent(Version head) {
+        return new Versioned<>(map.topic().initial(), head, false);
+    }
+
+    private static String header(ConsumerRecord<?, ?> record, String name) {
+        Header header = record.headers().lastHeader(name);
+        if (header == null || header.value() == null) {
+            throw new IllegalArgumentException(
+                    "the record at offset " + record.offset() + " of " + record.topic() + " has no header " + name);
+        }
+        return KeyEncoding.decode(header.value());
+    }
+}

@@ -1,0 +1,190 @@
+package io.distsync.boot.autoconfigure.job;
+
+import static io.distsync.boot.autoconfigure.job.JobApplications.history;
+import static io.distsync.boot.autoconfigure.job.JobApplications.jobs;
+import static io.distsync.boot.autoconfigure.job.JobApplications.outcomes;
+import static io.distsync.boot.autoconfigure.job.JobApplications.trigger;
+import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.boot.SyncJob;
+import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.job.JobOutcome;
+import io.distsync.job.JobRecord;
+import io.distsync.job.JobSchedule;
+import io.distsync.job.JobTask;
+import io.distsync.job.SyncJobs;
+import io.distsync.time.TimeSource;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Mono;
+
+/** Work that continues on other threads, or does not end. */
+class JobWorkTest {
+
+    @AutoClose
+    private final JobApplications applications = new JobApplications();
+
+    private final CompletableFuture<Void> work = new CompletableFuture<>();
+    private final CountDownLatch entered = new CountDownLatch(1);
+
+    record Job(Callable<?> body) {
+
+        @SyncJob(name = "job", cron = SyncJob.MANUAL, timeLimit = "${limit:}", lease = "${lease:}")
+        Object run() throws Exception {
+            return body.call();
+        }
+    }
+
+    @AfterEach
+    void endWork() {
+        work.complete(null);
+    }
+
+    private AnnotationConfigApplicationContext startRun(Class<?> scheduler, Callable<?> body)
+            throws InterruptedException {
+        var context = applications.start(
+                it -> {
+                    it.register(scheduler);
+                    it.registerBean(
+                            Job.class,
+                            () -> new Job(() -> {
+                                entered.countDown();
+                                return body.call();
+                            }));
+                },
+                "sync.jobs.stop-timeout=0s");
+        jobs(context).trigger("job");
+        entered.await();
+        return context;
+    }
+
+    private Object result(String type) {
+        return switch (type) {
+            case "future" -> work;
+            case "stage" -> work.minimalCompletionStage();
+            case "mono" -> Mono.fromFuture(work);
+            default -> org.reactivestreams.FlowAdapters.toFlowPublisher(Mono.fromFuture(work));
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "stage", "mono", "flow"})
+    void laterFailureOfTheResultFailsTheAttempt(String type) throws Exception {
+        var context = startRun(Object.class, () -> result(type));
+        await().until(() -> work.getNumberOfDependents() > 0);
+
+        work.completeExceptionally(new IOException("no mail"));
+
+        assertThat(history(context)).extracting(JobRecord::detail).containsExactly("java.io.IOException: no mail");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Object.class, ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
+    void interruptCancelsTheResultOnAnyThread(Class<?> scheduler) throws Exception {
+        var context = startRun(scheduler, () -> result("mono"));
+
+        jobs(context).stop().join();
+
+        assertThat(outcomes(context)).containsExactly(JobOutcome.INTERRUPTED);
+        assertThat(work).isCancelled();
+    }
+
+    @Test
+    void jobNeedsNoThreadOfTheSchedulerAndLeavesNoTask() throws Exception {
+        var context = startRun(ThreadPoolTaskScheduler.class, () -> "done");
+        assertThat(outcomes(context)).containsExactly(SUCCEEDED);
+        var pool = context.getBean(ThreadPoolTaskScheduler.class).getScheduledThreadPoolExecutor();
+        pool.execute(work::join);
+        await().until(() -> pool.getQueue().isEmpty());
+
+        assertThat(trigger(context).outcome()).isEqualTo(SUCCEEDED);
+        assertThat(pool.getQueue()).isEmpty();
+    }
+
+    @Test
+    void taskThatIgnoresItsTimeLimitShowsInHealthInventoryAndMeters() throws Exception {
+
+        var context = applications.start(
+                it -> {
+                    it.registerBean(
+                            Job.class,
+                            () -> new Job(() -> {
+                                entered.countDown();
+                                return work.join();
+                            }));
+                },
+                "limit=500ms",
+                "lease=1s");
+        SyncJobs jobs = jobs(context);
+        jobs.trigger("job");
+        entered.await();
+
+        await().atMost(OtherNode.TIMEOUT)
+                .until(
+                        () -> jobs.status().get(0),
+                        job -> job.problem() != null && job.running().isEmpty());
+
+        assertThat(requireNonNull(new JobsSection(jobs::status).health()).level())
+                .isEqualTo(StatusSection.Level.DEGRADED);
+        Resource job =
+                jobs.inventory().list(ResourceQuery.defaults()).resources().get(0);
+        assertThat(job.details()).containsEntry("state", "RUNNING");
+        assertThat(job.problems()).anyMatch(problem -> problem.contains("still runs"));
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        MicrometerJobMetrics metrics = new MicrometerJobMetrics(registry, jobs::status, TimeSource.system(), 1);
+        metrics.onApplicationEvent(new ContextRefreshedEvent(context));
+        assertThat(registry.get("sync.jobs.blocked").gauge().value()).isOne();
+    }
+
+    static class Asynchronous {
+
+        @SyncJob(name = "job", cron = SyncJob.MANUAL)
+        @Transactional
+        CompletableFuture<Void> run() {
+            return CompletableFuture.failedFuture(new IOException("no mail"));
+        }
+    }
+
+    @Test
+    void transactionDoesNotFinishARunWhoseWorkContinues() {
+        JobTransactions transactions = Mockito.mock();
+        var context = applications.start(it -> {
+            it.register(SyncJobTest.Transactions.class, Asynchronous.class);
+            it.registerBean(JobTransactions.class, () -> transactions);
+        });
+
+        assertThat(trigger(context).detail()).contains("no mail");
+        Mockito.verifyNoInteractions(transactions);
+    }
+
+    @Test
+    void asynchronousTaskWithoutTheAnnotationIsAwaited() {
+        var context = applications.start(Object.class);
+        jobs(context).schedule("job", JobSchedule.manual(), JobTask.async(run -> work));
+        jobs(context).trigger("job");
+        await().until(() -> work.getNumberOfDependents() > 0);
+
+        work.completeExceptionally(new IOException("no mail"));
+
+        assertThat(history(context)).extracting(JobRecord::detail).containsExactly("java.io.IOException: no mail");
+    }
+}
