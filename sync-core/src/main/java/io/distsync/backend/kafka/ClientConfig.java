@@ -20,6 +20,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Configures and creates the Kafka clients of one backend. The application provides the connection settings. This class
@@ -249,5 +250,17 @@ final class ClientConfig {
     static boolean isUnresolved(KafkaException failure) {
         return failure.getCause() instanceof ConfigException cause
                 && String.valueOf(cause.getMessage()).contains("No resolvable bootstrap");
+    }
+
+    /** Logs a failed attempt to create a client, which the caller repeats. */
+    static void logCreationFailure(Logger log, RuntimeException failure) {
+        if (failure instanceof KafkaException cause && isUnresolved(cause)) {
+            log.debug("No Kafka broker name resolves", failure);
+        } else {
+            KafkaLogEvent.BROADCAST_CLIENTS_FAILED
+                    .on(log)
+                    .setCause(failure)
+                    .log("Failed to create the Kafka clients; retrying");
+        }
     }
 }

@@ -79,10 +79,7 @@ final class CurrentProducer {
         try {
             next = factory.get();
         } catch (RuntimeException e) {
-            KafkaLogEvent.BROADCAST_CLIENTS_FAILED
-                    .on(log)
-                    .setCause(e)
-                    .log("Failed to replace the Kafka producer; retrying");
+            ClientConfig.logCreationFailure(log, e);
             replaceLater();
             return;
         }

@@ -116,14 +116,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
         try {
             open(outbox);
         } catch (RuntimeException e) {
-            if (e instanceof KafkaException failure && ClientConfig.isUnresolved(failure)) {
-                log.debug("No Kafka broker name resolves", e);
-            } else {
-                KafkaLogEvent.BROADCAST_CLIENTS_FAILED
-                        .on(log)
-                        .setCause(e)
-                        .log("Failed to create the Kafka clients; retrying");
-            }
+            ClientConfig.logCreationFailure(log, e);
             scheduler.schedule(() -> retry(outbox), RETRY);
         }
     }

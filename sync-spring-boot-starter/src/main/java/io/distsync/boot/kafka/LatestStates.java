@@ -4,17 +4,13 @@ import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
-import io.distsync.backend.support.KeyEncoding;
-import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 
 /**
  * An adapter that turns the records of a {@code @KafkaListener} into the newest state of each changed key.
@@ -44,12 +40,11 @@ public final class LatestStates<V> {
     private record Delivery(String kafkaTopic, int partition, long offset, Version head) {
 
         /** A repeated offset is not covered, because the listener or its transaction may have failed after the handler. */
-        boolean covers(ConsumerRecord<?, ?> record, Version version) {
+        boolean covers(ConsumerRecord<?, ?> record, ChangedKey change) {
             return record.topic().equals(kafkaTopic)
                     && record.partition() == partition
                     && record.offset() > offset
-                    && version.epoch() == head.epoch()
-                    && !version.isNewerThan(head);
+                    && change.isPartOf(head);
         }
     }
 
@@ -76,22 +71,15 @@ public final class LatestStates<V> {
      * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
      */
     public void accept(ConsumerRecord<?, ?> record) {
-        Header topic = record.headers().lastHeader("sync-topic");
-        if (topic == null
-                || !Arrays.equals(topic.value(), KeyEncoding.encode(map.topic().name()))) {
+        ChangedKey change = ChangedKey.of(record, map.topic().name());
+        if (change == null) {
             return;
         }
-        String format = header(record, "sync-format");
-        if (!format.equals("1")) {
-            throw new IllegalArgumentException("sync-format of a record must be 1, but is " + format);
-        }
-        String key = header(record, "sync-key");
-        Version version = VersionEncoding.parse(header(record, "sync-version"));
         lock.lock();
         try {
-            Delivery last = deliveries.get(key);
-            if (last == null || !last.covers(record, version)) {
-                deliver(key, record);
+            Delivery last = deliveries.get(change.key());
+            if (last == null || !last.covers(record, change)) {
+                deliver(change.key(), record);
             }
         } finally {
             lock.unlock();
@@ -115,14 +103,5 @@ public final class LatestStates<V> {
     @SuppressWarnings("NullAway") // The value of an absent entry may be null.
     private Versioned<V> absent(Version head) {
         return new Versioned<>(map.topic().initial(), head, false);
-    }
-
-    private static String header(ConsumerRecord<?, ?> record, String name) {
-        Header header = record.headers().lastHeader(name);
-        if (header == null || header.value() == null) {
-            throw new IllegalArgumentException(
-                    "the record at offset " + record.offset() + " of " + record.topic() + " has no header " + name);
-        }
-        return KeyEncoding.decode(header.value());
     }
 }

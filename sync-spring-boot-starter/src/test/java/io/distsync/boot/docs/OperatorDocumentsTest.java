@@ -98,6 +98,7 @@ class OperatorDocumentsTest {
         return row != null
                 || known.contains(name.group(1))
                 || known.stream().anyMatch(it -> it.startsWith(name.group(1) + "."))
+                || name.group(1).startsWith("sync.kafka.properties.") // The keys are those of Kafka.
                 || isShardGroupProperty(name.group(1));
     }
 

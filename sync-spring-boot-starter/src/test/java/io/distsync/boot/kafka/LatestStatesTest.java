@@ -96,6 +96,14 @@ class LatestStatesTest {
     }
 
     @Test
+    void keyMayContainAnyCharacter() {
+        String key = "é€\uD83D\uDE00\uD83D";
+        states.accept(put(key, 1));
+
+        assertThat(received).containsExactly(key + "=1");
+    }
+
+    @Test
     void singleStateHasTheEmptyKey() {
         states.accept(record("", service.send(map.topic(), 7).version()));
 
