@@ -66,7 +66,7 @@ groups:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} is throwing exceptions"
-          runbook: docs/operations/runbook.md#a-listener-fails
+          runbook: docs/operations/runbook-listeners.md#a-listener-fails
       - alert: SyncListenerBehind
         expr: max by (application, instance, topic) (sync_listener_lag_changes) > 512
         for: 2m
@@ -74,14 +74,14 @@ groups:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} on {{ $labels.instance }} is {{ $value }} changes behind"
-          runbook: docs/operations/runbook.md#a-listener-is-behind
+          runbook: docs/operations/runbook-listeners.md#a-listener-is-behind
       - alert: SyncListenerResets
         expr: sum by (application, topic) (increase(sync_listener_resets_total[15m])) > 0
         labels:
           severity: info
         annotations:
           summary: "Listeners of {{ $labels.topic }} were reset and skipped changes"
-          runbook: docs/operations/runbook.md#a-listener-is-behind
+          runbook: docs/operations/runbook-listeners.md#a-listener-is-behind
       - alert: SyncBroadcastUnreachable
         expr: max by (application, instance) (sync_broadcast_unreachable_seconds) > 60
         labels:

@@ -40,6 +40,7 @@ class OperatorDocumentsTest {
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
             "docs/operations/runbook-jobs.md",
+            "docs/operations/runbook-listeners.md",
             "docs/operations/runbook-raft.md",
             "docs/operations/runbook-stores.md");
 
