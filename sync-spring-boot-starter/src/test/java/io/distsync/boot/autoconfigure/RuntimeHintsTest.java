@@ -149,6 +149,7 @@ class RuntimeHintsTest {
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
                         "BeanMethods org.springframework.core.MethodIntrospector.selectMethods",
+                        "AnnotationUse org.springframework.core.MethodIntrospector.selectMethods",
                         "JobCall java.lang.reflect.Method.invoke",
                         "JobTarget org.springframework.util.ClassUtils.hasMethod",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
@@ -169,6 +170,10 @@ class RuntimeHintsTest {
                         "SelfInvocations java.lang.Class.getResourceAsStream",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
+                        // Expressions in annotations, which the bean factory also evaluates.
+                        "Trial org.springframework.expression.Expression.getValue",
+                        // Only builds a text.
+                        "Place org.springframework.util.ClassUtils.getQualifiedMethodName",
                         // Cached values, which each application must register itself.
                         "CacheValueFormat java.lang.reflect.Field.getDeclaringClass",
                         "CacheValueFormat java.lang.reflect.Field.getName",
