@@ -141,7 +141,7 @@ public final class Projection implements EventConsumer {
         if (problem == null) {
             problem = started || closed ? stallProblem() : NOT_STARTED;
             if (problem != null && state == ProjectionStatus.State.RUNNING) {
-                state = ProjectionStatus.State.STALLED;
+                state = ProjectionStatus.State.WAITING;
             }
         }
         return new ProjectionStatus(

@@ -191,7 +191,7 @@ final class ProjectionInventory implements ResourceKind {
     private static String stateOf(Subject subject, ProjectionRecord record, boolean abandoned, boolean observable) {
         ProjectionStatus.State state = abandoned ? ProjectionStatus.State.WAITING : record.state();
         if (state == ProjectionStatus.State.RUNNING && subject.stallProblem() != null) {
-            return ProjectionStatus.State.STALLED.name();
+            return "STALLED";
         }
         return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable
                 ? "UNKNOWN"

@@ -70,8 +70,8 @@ public final class ProjectionOptions {
     }
 
     /**
-     * Returns a copy with the {@linkplain EventConsumer#timeWithoutProgress() time without progress} after which the state
-     * is {@code STALLED}. After a rollback, the older version waits this long for a newer node before it rebuilds the read model.
+     * Returns a copy with the {@linkplain EventConsumer#timeWithoutProgress() time without progress} after which the status
+     * is {@code WAITING} with a problem. After a rollback, the older version waits this long for a newer node before it rebuilds the read model.
      *
      * @param value from 1 ms to 1 day, and 30 seconds by default
      * @since 0.3.0

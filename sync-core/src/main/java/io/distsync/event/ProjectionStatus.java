@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The last known status of a projection or an event handler.
  *
  * @param owner the name of the owning process, or {@code null} if there is none or the read model is in memory
- * @param problem the reason for the states {@code FAILED}, {@code RETRYING} and {@code STALLED}, and for {@code WAITING}
+ * @param problem the reason for the states {@code FAILED} and {@code RETRYING}, and for {@code WAITING}
  *     if this node has not started the projection or events have waited too long
  * @param active the generation that readers use
  * @param rebuild the generation that will replace it, or {@code null} without a rebuild. During an upgrade, it is the
@@ -25,7 +25,7 @@ public record ProjectionStatus(
 
     /** The activity of a projection. */
     public enum State {
-        /** The projection has not started, or has no owner. */
+        /** The projection has not started, has no owner, or has {@linkplain ProjectionOptions#withStallTime stalled}. */
         WAITING,
         /** The projection processes events or waits for them. */
         RUNNING,
@@ -34,14 +34,7 @@ public record ProjectionStatus(
         /** An operator has stopped the projection. */
         STOPPED,
         /** An event has failed, a checkpoint is gone, or the projection has built another read model than that of this node. */
-        FAILED,
-
-        /**
-         * Events have waited for the {@linkplain ProjectionOptions#withStallTime stall time} without progress or a failure.
-         *
-         * @since 0.3.0
-         */
-        STALLED
+        FAILED
     }
 
     /**

@@ -172,7 +172,7 @@ class EventHandlerTest {
         jumpedMillis.addAndGet(30_000);
 
         assertThat(handler.timeWithoutProgress()).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
-        assertThat(handler.status().state()).isEqualTo(ProjectionStatus.State.STALLED);
+        assertThat(handler.status().state()).isEqualTo(ProjectionStatus.State.WAITING);
         Resource shown = EventStore.inventory(service, elections, List.of(store))
                 .find("mail (event handler)@accounts", ResourceQuery.defaults())
                 .orElseThrow();

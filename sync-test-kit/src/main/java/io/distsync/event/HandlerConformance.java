@@ -377,8 +377,11 @@ abstract class HandlerConformance extends ProjectionTestBase {
         node.book("a", 1);
         try {
             eventually()
-                    .until(() ->
-                            handlers.stream().allMatch(each -> each.status().state() == State.STALLED));
+                    .until(() -> handlers.stream()
+                            .map(EventHandler::status)
+                            .allMatch(status -> status.state() == State.WAITING
+                                    && status.owner() != null
+                                    && String.valueOf(status.problem()).contains("without progress")));
         } finally {
             effect.completeExceptionally(new ArithmeticException("refused"));
         }
