@@ -20,6 +20,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +57,7 @@ class KafkaClientRecoveryTest {
     }
 
     @Test
+    @DisplayName("F29: the producer recovers from a rejected producer id")
     void producerRecoversFromARejectedProducerId() {
         producerRecovers(Errors.INVALID_PRODUCER_ID_MAPPING);
     }

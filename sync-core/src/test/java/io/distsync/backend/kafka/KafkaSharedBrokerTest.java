@@ -80,6 +80,7 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     }
 
     @Test
+    @DisplayName("F29: an outage loses nothing that the log has trimmed")
     void outageLosesNothingThatTheLogHasTrimmed() {
         SyncBackend writer = withoutBroker("outage:");
         Set<Change> changes = new HashSet<>();
@@ -107,6 +108,7 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     }
 
     @Test
+    @DisplayName("F29: every commit beyond the limit is counted")
     void everyCommitBeyondTheLimitIsCounted() {
         store.redis().call("HSET", "full:outbox:records", "bytes", String.valueOf((64 << 20) - 5_000));
         SyncBackend writer = withoutBroker("full:");

@@ -86,6 +86,20 @@ class PostgresRecoveryTest {
         }
     }
 
+    @Test
+    @DisplayName("S11: renewable leases start again after a crash recovery, even if a tool has made all tables logged")
+    void leasesStartAgainWithLoggedTables() {
+        grantOverdueLeases();
+        store.execute("ALTER TABLE sync_grace SET LOGGED; UPDATE sync_grace SET granted_at = sync_now()");
+        assertThat(store.number("SELECT sync_needs_grace()::integer")).isZero();
+
+        store.crashSession();
+
+        assertThat(store.number("SELECT sync_needs_grace()::integer")).isOne();
+        store.execute("SELECT sync_sweep(1, 1000, 1000)");
+        assertThat(store.number("SELECT sync_needs_grace()::integer")).isZero();
+    }
+
     /** Moves the deadlines into the past, as a long outage does. */
     private void grantOverdueLeases() {
         try (SyncBackend backend =

@@ -49,7 +49,7 @@ class HostedPostgresTest {
     }
 
     @Test
-    void recipesWorkOnSupabaseWithoutOpeningTheTablesToItsApi() {
+    void recipesWorkOnSupabaseWithoutOpeningTheStoreToItsApi() {
         try (PostgresServer server = PostgresServer.start()) {
             createCustomer(server);
             server.execute("postgres", """
@@ -57,6 +57,7 @@ class HostedPostgresTest {
                     SET ROLE customer;
                     ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon, authenticated, service_role, chosen;
                     ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON FUNCTIONS TO anon, authenticated, service_role;
+                    CREATE FUNCTION sync_now(integer) RETURNS integer LANGUAGE sql AS 'SELECT 1';
                     CREATE TABLE sync_orders (id integer)""");
 
             runRecipes(server);
@@ -65,6 +66,12 @@ class HostedPostgresTest {
                     "SELECT string_agg(DISTINCT grantee, ' ' ORDER BY grantee) FROM information_schema.table_privileges WHERE table_schema = 'public' AND table_name ";
             assertThat(server.query("postgres", grantees + "<> 'sync_orders'")).isEqualTo("chosen customer");
             assertThat(server.query("postgres", grantees + "= 'sync_orders'")).contains("anon");
+            String functions =
+                    "SELECT string_agg(oid::regprocedure::text, ' ') FROM pg_proc WHERE proname ~ '^sync_' AND ";
+            assertThat(server.query("postgres", functions + "has_function_privilege('anon', oid, 'EXECUTE')"))
+                    .isEqualTo("sync_now(integer)");
+            assertThat(server.query("postgres", functions + "has_function_privilege('chosen', oid, 'EXECUTE')"))
+                    .isEqualTo(server.query("postgres", functions + "true"));
         }
     }
 

@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits for a joined transaction, and for the writes that wait behind it. */
@@ -26,6 +27,7 @@ class JoinedTimeoutsTest {
     private static final String LIMIT = "idle_in_transaction_session_timeout";
 
     @Test
+    @DisplayName("T16: only an explicit timeout replaces a chosen or short limit")
     void onlyAnExplicitTimeoutReplacesAChosenOrShortLimit() {
         try (PostgresServer server = PostgresServer.start();
                 JdbcSyncBackend byDefault =
@@ -54,6 +56,7 @@ class JoinedTimeoutsTest {
     }
 
     @Test
+    @DisplayName("T15: writes behind a joined transaction fail as not applied")
     void writesBehindAJoinedTransactionFailAsNotApplied() throws SQLException {
         PostgresServer server = PostgresServer.shared();
         DataSource source = server.dataSource(server.createDatabase());

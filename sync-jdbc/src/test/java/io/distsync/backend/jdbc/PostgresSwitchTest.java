@@ -21,6 +21,7 @@ import io.distsync.testsupport.tier.ServerTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ class PostgresSwitchTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     @FullBuildTest
+    @DisplayName("F30: a view is not current until the address leaves the read-only server")
     void viewIsNotCurrentUntilTheAddressLeavesTheReadOnlyServer(int layout) {
         try (PostgresServer blue = PostgresServer.builder()
                         .setting("wal_level", "logical")
@@ -51,7 +53,9 @@ class PostgresSwitchTest {
                 SyncService sync = service(node)) {
             blue.execute(
                     "postgres",
-                    (layout == 1 ? PostgresScript.LAYOUT_1.text() : SCRIPTS)
+                    (layout == 1
+                                    ? PostgresScript.LAYOUT_1.text()
+                                    : SCRIPTS + "ALTER TABLE sync_grace SET LOGGED; ALTER TABLE sync_place SET LOGGED;")
                             + "CREATE PUBLICATION everything FOR ALL TABLES");
             green.execute("postgres", SCRIPTS);
             DistributedSync<Long> view = join(sync.syncAsync(COUNT));
@@ -86,6 +90,7 @@ class PostgresSwitchTest {
     }
 
     @Test
+    @DisplayName("F30: all connections follow the first that reaches another database")
     void allConnectionsFollowTheFirstThatReachesAnotherDatabase() throws SQLException {
         PostgresServer server = PostgresServer.shared();
         String blue = server.createDatabase();
@@ -124,6 +129,24 @@ class PostgresSwitchTest {
         server.execute(database, "UPDATE sync_store SET incarnation = 0; SELECT sync_sweep(1, 1000, 1000)");
 
         assertThat(server.query(database, "SELECT sync_needs_grace()")).isEqualTo("f");
+    }
+
+    @Test
+    void everyTableReceivesAKeyEvenIfItIsPublishedAndHasDuplicates() {
+        PostgresServer server = PostgresServer.shared();
+        String database = server.createDatabase();
+        server.execute(database, PostgresScript.LAYOUT_1.text());
+        server.execute(
+                database,
+                "ALTER TABLE sync_grace SET LOGGED; CREATE PUBLICATION listed FOR TABLE sync_grace; INSERT INTO sync_grace VALUES (0)");
+
+        server.execute(database, PostgresScript.LAYOUT_2.text());
+
+        assertThat(server.query(
+                        database,
+                        "SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '^sync_'"
+                                + " AND oid NOT IN (SELECT indrelid FROM pg_index WHERE indisprimary)"))
+                .isEqualTo("0");
     }
 
     private static void awaitTrue(PostgresServer server, String query) {

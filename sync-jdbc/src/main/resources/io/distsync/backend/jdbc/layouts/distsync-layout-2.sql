@@ -33,24 +33,59 @@ BEGIN
     RETURN true;
 END $$;
 
--- The default privileges of Supabase open each new table to the roles of its HTTP API. Only the first run revokes them, so a
--- later grant stays. The functions run with the privileges of their caller.
+-- The default privileges of Supabase open each new table and function to the roles of its HTTP API. Only the first run revokes
+-- them, so a later grant stays. These roles also belong to PUBLIC, so the users of the tables take its place.
 DO $$
 DECLARE
-    v_role name;
+    v_api      text;
+    v_users    text;
+    v_function regprocedure;
 BEGIN
-    FOR v_role IN
-        SELECT rolname FROM pg_catalog.pg_roles r
-        WHERE rolname IN ('anon', 'authenticated', 'service_role') AND NOT rolcanlogin AND (SELECT layout FROM sync_store) < 2
-            AND r.oid <> (SELECT relowner FROM pg_catalog.pg_class WHERE oid = 'sync_store'::regclass)
-            AND EXISTS (SELECT FROM pg_catalog.pg_default_acl, aclexplode(defaclacl) WHERE grantee = r.oid)
+    SELECT string_agg(quote_ident(rolname), ', ') INTO v_api FROM pg_catalog.pg_roles r
+    WHERE rolname IN ('anon', 'authenticated', 'service_role') AND NOT rolcanlogin AND (SELECT layout FROM sync_store) < 2
+        AND r.oid <> (SELECT relowner FROM pg_catalog.pg_class WHERE oid = 'sync_store'::regclass)
+        AND EXISTS (SELECT FROM pg_catalog.pg_default_acl, aclexplode(defaclacl) WHERE grantee = r.oid);
+    IF v_api IS NULL THEN
+        RETURN;
+    END IF;
+    EXECUTE format('REVOKE ALL ON sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_eviction'
+        || ' FROM %s CASCADE', v_api);
+    FOR v_function IN -- with the number of arguments, because the application may have overloads
+        SELECT oid FROM pg_catalog.pg_proc
+        WHERE pronamespace = quote_ident(current_schema())::regnamespace AND proname || '/' || pronargs IN (
+            'sync_begin/2', 'sync_claim_evictions/2', 'sync_commit/28', 'sync_commit_update/17', 'sync_delete_evictions/1',
+            'sync_describe/1', 'sync_entry_reply/2', 'sync_epoch_floor/0', 'sync_expire/3', 'sync_expire_and_read/7',
+            'sync_head_reply/5', 'sync_heartbeat/1', 'sync_history/4', 'sync_incarnation/0', 'sync_initialize/0',
+            'sync_is_overdue/4', 'sync_list_fences/3', 'sync_list_topics/3', 'sync_load/31', 'sync_lock/2', 'sync_lock_fence/2',
+            'sync_lock_head/3', 'sync_needs_grace/0', 'sync_needs_use/2', 'sync_now/0', 'sync_peek/6', 'sync_position_before/2',
+            'sync_purge/2', 'sync_raise_epoch/2', 'sync_raise_fence/6', 'sync_random_link/0', 'sync_read/5', 'sync_renew/4',
+            'sync_require_complete/0', 'sync_require_primary/0', 'sync_review/3', 'sync_select/6', 'sync_select_live/6',
+            'sync_store_eviction/4', 'sync_store_fence/5', 'sync_sum/3', 'sync_sweep/3', 'sync_trim/2')
     LOOP
-        EXECUTE format('REVOKE ALL ON sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_eviction'
-            || ' FROM %I CASCADE', v_role);
+        SELECT string_agg(quote_ident(rolname), ', ') INTO v_users FROM pg_catalog.pg_roles r
+        WHERE has_function_privilege(r.oid, v_function, 'EXECUTE') AND (rolname IN ('pg_read_all_data', 'pg_write_all_data')
+            OR r.oid IN (SELECT grantee FROM pg_catalog.pg_class c, aclexplode(relacl)
+                WHERE c.oid IN ('sync_topic'::regclass, 'sync_eviction'::regclass)));
+        EXECUTE format('REVOKE ALL ON FUNCTION %s FROM %s CASCADE; GRANT EXECUTE ON FUNCTION %1$s TO %3$s', v_function,
+            v_api || CASE WHEN has_table_privilege('public', 'sync_topic', 'SELECT') THEN '' ELSE ', PUBLIC' END, v_users);
     END LOOP;
 END $$;
 
 -- Logical replication ------------------------------------------------------------------------------------------------
+
+-- A replication tool may have made sync_grace logged, so that a crash no longer empties it. The recovery also resets the
+-- statistics, whose time of reset then reveals the crash.
+CREATE OR REPLACE FUNCTION sync_needs_grace() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_granted bigint := (SELECT max(granted_at) FROM sync_grace);
+BEGIN
+    IF v_granted IS NULL OR (SELECT incarnation FROM sync_store WHERE singleton) <> sync_incarnation() THEN
+        RETURN true;
+    ELSIF (SELECT relpersistence FROM pg_catalog.pg_class WHERE oid = 'sync_grace'::regclass) = 'u' THEN
+        RETURN false;
+    END IF;
+    RETURN EXISTS (SELECT FROM pg_catalog.pg_stat_bgwriter WHERE stats_reset BETWEEN to_timestamp(v_granted / 1000.0) AND now());
+END $$;
 
 -- Lets the first copy of a subscription replace the rows that sync_initialize has inserted. If a node has written here since
 -- the server started, the rows still clash, so that two stores are not merged.
@@ -67,17 +102,20 @@ DECLARE
     v_table  regclass;
     v_marker text;
 BEGIN
-    -- Without an identity, a published table refuses the delete with which a sweep starts the grace period.
-    IF (SELECT relreplident FROM pg_catalog.pg_class WHERE oid = 'sync_grace'::regclass) = 'd' THEN
+    -- Replication tools demand a key, and a published table without an identity refuses the delete of a sweep.
+    IF NOT EXISTS (SELECT FROM pg_catalog.pg_index WHERE indrelid = 'sync_grace'::regclass AND indisprimary) THEN
         ALTER TABLE sync_grace REPLICA IDENTITY FULL;
+        DELETE FROM sync_grace WHERE ctid <> (SELECT ctid FROM sync_grace ORDER BY granted_at DESC LIMIT 1);
+        ALTER TABLE sync_grace ADD PRIMARY KEY (granted_at), REPLICA IDENTITY DEFAULT;
     END IF;
     IF EXISTS (SELECT FROM sync_topic WHERE topic <> '') THEN -- only an unused store can become a subscriber
         RETURN;
     END IF;
     BEGIN
-        FOREACH v_table IN ARRAY ARRAY['sync_store', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence']::regclass[] LOOP
+        FOREACH v_table IN ARRAY ARRAY['sync_store', 'sync_grace', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence']::regclass[] LOOP
             CONTINUE WHEN EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = v_table AND tgname = 'sync_replace_marker');
-            v_marker := CASE WHEN v_table = 'sync_store'::regclass THEN 'singleton' ELSE 'topic = ''''' END;
+            v_marker := CASE WHEN v_table = 'sync_store'::regclass THEN 'singleton'
+                WHEN v_table = 'sync_grace'::regclass THEN 'granted_at = 0' ELSE 'topic = ''''' END;
             EXECUTE format('LOCK %1$s IN SHARE ROW EXCLUSIVE MODE NOWAIT; CREATE TRIGGER sync_replace_marker BEFORE INSERT ON %1$s'
                 || ' FOR EACH ROW WHEN (NEW.%2$s) EXECUTE FUNCTION sync_replace_marker(%2$L);'
                 || ' ALTER TABLE %1$s ENABLE REPLICA TRIGGER sync_replace_marker', v_table, v_marker);
@@ -108,7 +146,7 @@ END $$;
 -- Turns --------------------------------------------------------------------------------------------------------------
 --
 -- The queues of io.distsync.backend.Turns. Their rows are only advice, so the table needs neither the log of the server
--- nor a marker. It has no unique index, with which the rows of a dump could clash.
+-- nor a marker. Its key contains a time, so that the rows of a dump do not clash with new ones.
 
 DO $$
 BEGIN
@@ -122,9 +160,8 @@ BEGIN
             overtaken boolean NOT NULL, -- a commit in this turn has conflicted
             keys      bytea[] NOT NULL
         ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = false);
-        ALTER TABLE sync_place REPLICA IDENTITY FULL;
         -- With the deadline, a scan passes only the rows of the last second, even if an old snapshot keeps all others.
-        CREATE INDEX sync_place_deadline ON sync_place (topic, deadline);
+        ALTER TABLE sync_place ADD CONSTRAINT sync_place_deadline PRIMARY KEY (topic, deadline, ticket, sender, sequence);
     END IF;
 END $$;
 
