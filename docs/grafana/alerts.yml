@@ -10,6 +10,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been unable to reach the store for {{ $value | humanizeDuration }}"
           runbook: docs/operations/runbook.md#the-store-does-not-answer
+      - alert: SyncDataLost
+        expr: max by (application) (sync_backend_data_lost) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The store of {{ $labels.application }} has lost data, and backups are refused"
+          runbook: docs/operations/runbook-recovery.md#the-store-has-lost-data
       - alert: SyncViewStale
         expr: max by (application, instance, topic) (sync_view_age_seconds) > 30
         for: 1m

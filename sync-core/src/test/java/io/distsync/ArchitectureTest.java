@@ -276,7 +276,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(DEPLOYMENT)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackages(DEPLOYMENT, SPI, LOG, MESSAGE, LOGGING)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackages(DEPLOYMENT, SPI, VERSION, LOG, MESSAGE, LOGGING)))
             .because("backends, recipes and the starter all report there");
 
     @ArchTest

@@ -5,6 +5,7 @@ import io.distsync.backend.Selection;
 import io.distsync.codec.Codec;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.admin.LossWatch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
@@ -84,6 +85,9 @@ final class BackupRun {
         if (RestoreMarker.read(store).state() == RestoreState.UNFINISHED) {
             throw new RejectedException("the store has an unfinished restore, so a backup would be incomplete");
         }
+        store.call(() -> LossWatch.check(store.backend(), store.admin())).ifPresent(loss -> {
+            throw new RejectedException(loss.problem());
+        });
     }
 
     private Tally copyTopicsOf(BackupRule rule) {

@@ -302,6 +302,7 @@ public enum LogEvent implements DocumentedLogEvent {
             "a job could not be registered, claimed or recorded; the node retries"),
     BACKUP_WRITTEN("sync.backup.written", Level.INFO, "a backup is complete"),
     BACKUP_OMITTED("sync.backup.omitted", Level.WARN, "a backup lacks entries with a time to live"),
+    STORE_DATA_LOST("sync.store.data_lost", Level.ERROR, "the store has lost data; backups are refused"),
     RESTORE_STARTED("sync.restore.started", Level.INFO, "this node imports a backup, or takes over an import"),
     RESTORE_WAITING("sync.restore.waiting", Level.INFO, "another node imports the backup"),
     RESTORE_COMPLETED("sync.restore.completed", Level.INFO, "the restored store is ready for use"),

@@ -13,6 +13,7 @@ import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.deployment.Rewinds;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.Instant;
@@ -270,6 +271,10 @@ final class Replica<T> implements ChangeListener, LocalView {
 
     @Override
     public synchronized void onReset(Version from, Version to) {
+        boolean hasData = contents.hasEntries() || !current().version().isAbsent(); // A removed topic has none.
+        if (hasData && format.topic().options().idleMillis() == Long.MAX_VALUE) {
+            Rewinds.onReset(context.backend(), format.topic().name(), from, to);
+        }
         state.beginReset();
         LogEvent.VIEW_RESET
                 .on(log)

@@ -7,8 +7,10 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.boot.internal.restore.LossStatusSection;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
+import io.distsync.internal.node.LossInventory;
 import io.distsync.internal.node.NodeInventory;
 import io.distsync.internal.node.StoredNode;
 import io.distsync.time.TimeSource;
@@ -42,6 +44,16 @@ public final class SyncAdminAutoConfiguration {
     @ConditionalOnMissingBean
     SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
         return SyncAdmin.create(active.service(), kinds.orderedStream().toList(), ProcessName.of(environment));
+    }
+
+    @Bean
+    LossStatusSection syncLossSection(ActiveService active, Environment environment) {
+        return new LossStatusSection(active.service(), ProcessName.of(environment));
+    }
+
+    @Bean
+    ResourceKind syncLossInventory(LossStatusSection section) {
+        return new LossInventory(section::watch);
     }
 
     @Bean

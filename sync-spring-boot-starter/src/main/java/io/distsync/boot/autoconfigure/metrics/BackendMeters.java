@@ -2,22 +2,26 @@ package io.distsync.boot.autoconfigure.metrics;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
+import io.distsync.boot.internal.restore.LossStatusSection;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 
 /** Registers the meters of the store and, if present, of the broadcast system. */
 final class BackendMeters implements MeterBinder {
 
     private final SyncService service;
     private final TimeSource time;
+    private final ObjectProvider<LossStatusSection> losses;
 
-    BackendMeters(SyncService service, TimeSource time) {
+    BackendMeters(SyncService service, TimeSource time, ObjectProvider<LossStatusSection> losses) {
         this.service = service;
         this.time = time;
+        this.losses = losses;
     }
 
     @Override
@@ -25,6 +29,7 @@ final class BackendMeters implements MeterBinder {
         SyncMeter.BACKEND_UNREACHABLE
                 .millis(this, BackendMeters::unreachableMillis)
                 .register(registry);
+        SyncMeter.BACKEND_DATA_LOST.gauge(this, BackendMeters::dataLost).register(registry);
         if (service.status().backend().broadcast() != null) {
             bindBroadcast(registry);
         }
@@ -38,6 +43,10 @@ final class BackendMeters implements MeterBinder {
         SyncMeter.BROADCAST_UNREACHABLE
                 .millis(this, BackendMeters::broadcastUnreachableMillis)
                 .register(registry);
+    }
+
+    private double dataLost() {
+        return losses.stream().anyMatch(section -> section.health() != null) ? 1 : 0;
     }
 
     private double unreachableMillis() {

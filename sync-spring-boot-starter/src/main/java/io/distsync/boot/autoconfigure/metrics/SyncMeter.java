@@ -80,6 +80,11 @@ enum SyncMeter implements DocumentedMeter {
             Meter.Type.GAUGE,
             "seconds",
             "Time since the store became unreachable; 0 if reachable"),
+    BACKEND_DATA_LOST(
+            "sync.backend.data.lost",
+            Meter.Type.GAUGE,
+            null,
+            "1 from a detected loss of data until an operator acknowledges it, otherwise 0"),
     BROADCAST_PENDING(
             "sync.broadcast.pending",
             Meter.Type.GAUGE,

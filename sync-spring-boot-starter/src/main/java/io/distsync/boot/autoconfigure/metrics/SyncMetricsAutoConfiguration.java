@@ -5,6 +5,7 @@ import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.restore.LossStatusSection;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
@@ -81,7 +82,11 @@ public final class SyncMetricsAutoConfiguration {
 
     /** These meters need the service, so they are bound separately, after all beans are created. */
     @Bean
-    BackendMeters syncBackendMeters(SyncService service, ObjectProvider<ActiveService> active, TimeSource time) {
-        return new BackendMeters(ActiveService.of(active, service), time);
+    BackendMeters syncBackendMeters(
+            SyncService service,
+            ObjectProvider<ActiveService> active,
+            TimeSource time,
+            ObjectProvider<LossStatusSection> losses) {
+        return new BackendMeters(ActiveService.of(active, service), time, losses);
     }
 }

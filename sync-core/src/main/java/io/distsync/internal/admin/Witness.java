@@ -1,0 +1,52 @@
+package io.distsync.internal.admin;
+
+import io.distsync.backend.Check;
+import io.distsync.backend.FenceListing;
+import io.distsync.backend.TopicOptions;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A fence that nodes raise while they use the store. A store that has lost nothing never lowers a fence, and raising one creates no
+ * change that a subscriber or a Kafka consumer would receive.
+ *
+ * @param name a random name, so the witness that another node creates after a loss cannot pass for this one
+ */
+record Witness(String name, long count) {
+
+    static Witness create() {
+        return new Witness(UUID.randomUUID().toString(), 0);
+    }
+
+    /** Reads all witnesses. There are several only if nodes have created them at the same time. */
+    static List<Witness> readAll(StoreAccess store) {
+        List<Witness> all = new ArrayList<>();
+        String cursor = null;
+        do {
+            FenceListing page = store.await(store.admin().listFences(Loss.TOPIC, cursor, Limits.MAX_PAGE));
+            page.tokens().forEach((name, token) -> all.add(new Witness(name, token.revision())));
+            cursor = page.next();
+        } while (cursor != null);
+        return all;
+    }
+
+    /** Returns the evidence of a loss, if the store no longer has this witness. */
+    Optional<String> missingFrom(List<Witness> stored) {
+        Optional<Witness> same =
+                stored.stream().filter(each -> each.name.equals(name)).findAny();
+        return same.isEmpty()
+                ? Optional.of("it was emptied or replaced")
+                : same.filter(each -> each.count < count).map(each -> "it has returned to an earlier state");
+    }
+
+    /** A conflict means that another node has raised the fence further. */
+    Witness raise(StoreAccess store, Version head) {
+        Check fence = Check.fence(name, new Version(1, count + 1, 0));
+        store.commit(Loss.TOPIC, head, TopicOptions.defaults(), List.of(fence), List.of());
+        return new Witness(name, count + 1);
+    }
+}
