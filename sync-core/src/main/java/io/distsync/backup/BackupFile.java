@@ -39,18 +39,15 @@ final class BackupFile implements AutoCloseable {
         long size = channel.size();
         Frames.Input frames = new Frames.Input(channel, path);
         BackupReader reader = new BackupReader(frames);
-        long topics = 0;
         long ended = 0;
         boolean inTopic = false;
         for (Optional<Item> next = reader.next(); next.isPresent(); next = reader.next()) {
-            if (next.get() instanceof Item.Start) {
-                topics++;
-            } else if (!inTopic) {
+            if (!inTopic && !(next.get() instanceof Item.Start)) {
                 throw frames.damaged();
             }
             inTopic = !(next.get() instanceof Item.End);
             ended += inTopic ? 0 : 1;
-            progress.report(new BackupProgress(BackupProgress.Phase.VERIFYING, topics, frames.offset(), size));
+            progress.report(new BackupProgress(BackupProgress.Phase.VERIFYING, ended, frames.offset(), size));
         }
         Manifest manifest = reader.finish();
         if (ended < manifest.summary().topics()) {

@@ -27,6 +27,8 @@ final class BackupReader {
     private final UUID id;
     private final long startedMillis;
     private final String mode;
+    private BackupOrigin origin = BackupOrigin.UNKNOWN;
+    private boolean inLabel;
 
     BackupReader(Frames.Input frames) throws IOException {
         this.frames = frames;
@@ -42,6 +44,16 @@ final class BackupReader {
 
     /** Returns the next item, or nothing if the trailer follows. */
     Optional<Item> next() throws IOException {
+        Item item = readItem().orElse(null);
+        if (item instanceof Item.Start start) {
+            inLabel = OriginLabel.startsWith(start);
+        } else if (inLabel && item instanceof Item.Put put) {
+            origin = OriginLabel.add(origin, put.entry());
+        }
+        return Optional.ofNullable(item);
+    }
+
+    private Optional<Item> readItem() throws IOException {
         return decode(() -> switch (in.readUnsignedByte()) {
             case Tags.START -> Optional.of(readStart());
             case Tags.PUT -> Optional.of(readPut());
@@ -113,7 +125,7 @@ final class BackupReader {
                 discarded.add(new Manifest.Range(in.readLong(), in.readLong()));
             }
             frames.requireEnd();
-            BackupSummary summary = total.toSummary(id, mode, startedMillis, finishedMillis, frames.offset());
+            BackupSummary summary = total.toSummary(id, mode, origin, startedMillis, finishedMillis, frames.offset());
             return new Manifest(summary, total.largest, total.longestLease, total.stateBytes, discarded);
         });
     }

@@ -35,7 +35,8 @@ final class BackupRun {
     private final LossCheck losses = new LossCheck();
     private final BackupWriter writer;
 
-    BackupRun(StoreRequests store, Codec codec, ProgressReporter progress, OutputStream out) throws IOException {
+    BackupRun(StoreRequests store, Codec codec, BackupOrigin origin, ProgressReporter progress, OutputStream out)
+            throws IOException {
         this.store = store;
         this.codec = codec;
         this.progress = progress;
@@ -45,6 +46,7 @@ final class BackupRun {
                 out,
                 UUID.randomUUID(),
                 store.backend().info().name(),
+                origin,
                 store.time().epochMillis());
     }
 
@@ -59,15 +61,7 @@ final class BackupRun {
         total.includeEpoch(store.call(store.admin()::readEpochFloor));
         losses.requireNone(store);
         BackupSummary summary = writer.finish(total, store.time().epochMillis());
-        LogEvent.BACKUP_WRITTEN
-                .on(log)
-                .log(
-                        "Backup {} has {} topics with {} entries in {} bytes, and omits {} leased entries",
-                        summary.id(),
-                        summary.topics(),
-                        summary.entries(),
-                        summary.fileBytes(),
-                        summary.omittedLeases());
+
         if (summary.omittedExpiring() > 0) {
             LogEvent.BACKUP_OMITTED
                     .on(log)
@@ -156,7 +150,7 @@ final class BackupRun {
     }
 
     private void report() {
-        progress.report(new BackupProgress(BackupProgress.Phase.COPYING, writer.nextTopic(), writer.bytes(), -1));
+        progress.report(new BackupProgress(BackupProgress.Phase.COPYING, writer.keptTopics(), writer.bytes(), -1));
     }
 
     private final class LiveSource implements BackupRule.Source {

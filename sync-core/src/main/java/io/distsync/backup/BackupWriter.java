@@ -23,20 +23,25 @@ final class BackupWriter {
 
     private final UUID id;
     private final String mode;
+    private final BackupOrigin origin;
     private final long startedMillis;
     private final Frames.Output frames;
     private final DataOutputStream out;
     private final List<Manifest.Range> discarded = new ArrayList<>();
     private long topics;
 
-    BackupWriter(OutputStream target, UUID id, String mode, long startedMillis) throws IOException {
+    BackupWriter(OutputStream target, UUID id, String mode, BackupOrigin origin, long startedMillis)
+            throws IOException {
         this.id = id;
         this.mode = mode;
+        this.origin = origin;
         this.startedMillis = startedMillis;
         frames = new Frames.Output(target);
         out = new DataOutputStream(frames);
         writeLongs(id.getMostSignificantBits(), id.getLeastSignificantBits(), startedMillis);
         out.writeUTF(mode);
+        OriginLabel.items(origin).forEach(this::write);
+        discardFrom(0);
     }
 
     UUID id() {
@@ -52,9 +57,18 @@ final class BackupWriter {
         return topics;
     }
 
+    /** Returns the number of started topics that are not discarded. */
+    long keptTopics() {
+        return topics
+                - discarded.stream()
+                        .mapToLong(range -> range.to() - range.from())
+                        .sum();
+    }
+
     /** Withdraws the topic with this number and all later ones, because a stream cannot take back its bytes. */
     void discardFrom(long topic) {
         if (topic < topics) {
+            discarded.removeIf(range -> range.from() >= topic);
             discarded.add(new Manifest.Range(topic, topics));
         }
     }
@@ -139,7 +153,7 @@ final class BackupWriter {
             writeLongs(range.from(), range.to());
         }
         frames.finish();
-        return total.toSummary(id, mode, startedMillis, finishedMillis, bytes());
+        return total.toSummary(id, mode, origin, startedMillis, finishedMillis, bytes());
     }
 
     private void writeName(int tag, String name) throws IOException {

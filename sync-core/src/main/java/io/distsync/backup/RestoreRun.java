@@ -6,6 +6,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -30,14 +31,16 @@ final class RestoreRun {
     private static final int PASSES = 3;
 
     private final StoreRequests store;
+    private final BackupOrigin origin;
     private final RestoreOptions options;
     private final ProgressReporter progress;
     private final String leaseId = UUID.randomUUID().toString();
     private boolean mayHaveWritten;
     private long renewedNanos;
 
-    RestoreRun(StoreRequests store, RestoreOptions options, ProgressReporter progress) {
+    RestoreRun(StoreRequests store, BackupOrigin origin, RestoreOptions options, ProgressReporter progress) {
         this.store = store;
+        this.origin = origin;
         this.options = options;
         this.progress = progress;
     }
@@ -49,7 +52,9 @@ final class RestoreRun {
             return RestoreOutcome.ALREADY_COMPLETE;
         }
         try (BackupFile file = BackupFile.open(path)) {
-            return takePart(file, file.verify(progress));
+            Manifest manifest = file.verify(progress);
+            checkOrigin(manifest.summary().origin(), path);
+            return takePart(file, manifest);
         } catch (IOException | RuntimeException e) {
             if (mayHaveWritten) {
                 throw new OutcomeUnknownException(
@@ -62,10 +67,22 @@ final class RestoreRun {
         }
     }
 
-    private static Optional<UUID> idOf(Path path) {
+    /** Another store is no error, because a restore often needs a new one. */
+    private void checkOrigin(BackupOrigin found, Path path) {
+        String difference = path + " is a backup of " + found + ", but this is " + origin;
+        if (found.isOtherApplicationThan(origin)) {
+            throw new RejectedException(
+                    difference + "; use another file, or accept this one with sync.restore.application="
+                            + Text.printable(found.application()));
+        } else if (!found.equals(BackupOrigin.UNKNOWN) && !found.equals(origin)) {
+            LogEvent.RESTORE_FOREIGN.on(log).log("{}. The restore continues", difference);
+        }
+    }
+
+    private static Optional<UUID> idOf(Path path) throws IOException {
         try (BackupFile file = BackupFile.open(path)) {
             return Optional.of(file.id());
-        } catch (IOException | InvalidBackupException e) {
+        } catch (NoSuchFileException e) {
             return Optional.empty(); // A complete restore does not need its file.
         }
     }
@@ -93,6 +110,9 @@ final class RestoreRun {
                 LogEvent.RESTORE_COMPLETED
                         .on(log)
                         .log("The store is restored from backup {} of {}", summary.id(), summary.started());
+                if (imported) {
+                    BackupHistory.add(store, summary);
+                }
                 return imported ? RestoreOutcome.IMPORTED : RestoreOutcome.AWAITED;
             } else if (leaseId.equals(marker.importer())) {
                 imported = tryImport(file, manifest, marker);
@@ -144,7 +164,9 @@ final class RestoreRun {
                         options.leaseWait() != null || leaseWait.isZero()
                                 ? ""
                                 : "; topic '" + manifest.longestLease().topic() + "' had the longest one");
-        PartLoader loader = new PartLoader(store, file, manifest, marker.partBytes(), topic -> true);
+        // Release 0.2.0 copies the history like any other topic.
+        PartLoader loader =
+                new PartLoader(store, file, manifest, marker.partBytes(), topic -> !topic.equals(BackupHistory.TOPIC));
         for (int pass = 1; ; pass++) {
             try {
                 loader.load(position -> step(Phase.LOADING, position, summary));

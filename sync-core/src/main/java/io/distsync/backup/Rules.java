@@ -35,6 +35,7 @@ record Rules(List<BackupRule> all) {
 
     boolean isTransient(String topic) {
         return topic.equals(RestoreMarker.TOPIC)
+                || topic.equals(BackupHistory.TOPIC)
                 || of(topic).map(rule -> rule.isTransient(topic)).orElse(false);
     }
 

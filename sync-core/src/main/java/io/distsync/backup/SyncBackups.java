@@ -9,6 +9,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -24,10 +25,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Backs up and restores the store of a backend.
@@ -45,9 +49,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncBackups {
 
+    private static final Logger log = LoggerFactory.getLogger(SyncBackups.class);
+
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
     private final SyncBackend backend;
+    private final BackupOrigin origin;
     private final Codec codec;
     private final Duration timeout;
     private final Consumer<? super BackupProgress> listener;
@@ -56,12 +63,14 @@ public final class SyncBackups {
 
     private SyncBackups(
             SyncBackend backend,
+            BackupOrigin origin,
             Codec codec,
             Duration timeout,
             Consumer<? super BackupProgress> listener,
             TimeSource time,
             @Nullable Scheduler scheduler) {
         this.backend = requireNonNull(backend, "backend");
+        this.origin = requireNonNull(origin, "origin");
         this.codec = requireNonNull(codec, "codec");
         this.timeout = timeout;
         this.listener = requireNonNull(listener, "listener");
@@ -75,7 +84,32 @@ public final class SyncBackups {
      */
     public static SyncBackups of(SyncBackend backend) {
         return new SyncBackups(
-                backend, JacksonCodec.create(), DEFAULT_TIMEOUT, progress -> {}, TimeSource.system(), null);
+                backend,
+                BackupOrigin.UNKNOWN,
+                JacksonCodec.create(),
+                DEFAULT_TIMEOUT,
+                progress -> {},
+                TimeSource.system(),
+                null);
+    }
+
+    /**
+     * Returns a copy that knows its application and store. Its backups carry both names. Its restores refuse the backup of another
+     * application, and log a warning for that of another store. The default is {@link BackupOrigin#UNKNOWN}.
+     *
+     * @since 0.3.0
+     */
+    public SyncBackups withOrigin(BackupOrigin value) {
+        return new SyncBackups(backend, value, codec, timeout, listener, time, scheduler);
+    }
+
+    /**
+     * Returns the names that the backups of this instance carry.
+     *
+     * @since 0.3.0
+     */
+    public BackupOrigin origin() {
+        return origin;
     }
 
     /**
@@ -83,7 +117,7 @@ public final class SyncBackups {
      * as bytes, and decodes only the checkpoints that it has to compare with concurrent changes.
      */
     public SyncBackups withCodec(Codec value) {
-        return new SyncBackups(backend, value, timeout, listener, time, scheduler);
+        return new SyncBackups(backend, origin, value, timeout, listener, time, scheduler);
     }
 
     /**
@@ -96,7 +130,7 @@ public final class SyncBackups {
         if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("the timeout must be from 1 ms to 1 day, but is " + Text.of(value));
         }
-        return new SyncBackups(backend, codec, value, listener, time, scheduler);
+        return new SyncBackups(backend, origin, codec, value, listener, time, scheduler);
     }
 
     /**
@@ -104,12 +138,12 @@ public final class SyncBackups {
      * on the caller's thread. An exception from the listener ends the operation.
      */
     public SyncBackups withProgress(Consumer<? super BackupProgress> value) {
-        return new SyncBackups(backend, codec, timeout, value, time, scheduler);
+        return new SyncBackups(backend, origin, codec, timeout, value, time, scheduler);
     }
 
     /** Returns a copy that uses this clock and waits through this scheduler, which the caller closes. */
     public SyncBackups withTime(TimeSource clock, Scheduler timer) {
-        return new SyncBackups(backend, codec, timeout, listener, clock, requireNonNull(timer, "timer"));
+        return new SyncBackups(backend, origin, codec, timeout, listener, clock, requireNonNull(timer, "timer"));
     }
 
     /**
@@ -120,9 +154,12 @@ public final class SyncBackups {
      *     too fast to be copied
      */
     public BackupSummary backUp(OutputStream out) throws IOException {
-        requireNonNull(out, "out");
+        return record(write(requireNonNull(out, "out")));
+    }
+
+    private BackupSummary write(OutputStream out) throws IOException {
         try (StoreRequests store = connect()) {
-            return new BackupRun(store, codec, new ProgressReporter(listener, time), out).run();
+            return new BackupRun(store, codec, origin, new ProgressReporter(listener, time), out).run();
         } catch (UncheckedIOException e) {
             throw requireNonNull(e.getCause());
         }
@@ -154,15 +191,31 @@ public final class SyncBackups {
         try {
             BackupSummary summary;
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                summary = backUp(Channels.newOutputStream(channel));
+                summary = write(Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(partial, target); // a rename; unlike ATOMIC_MOVE, it refuses a file that has appeared meanwhile
             forceDirectory(directory);
-            return summary;
+            return record(summary);
         } finally {
             Files.deleteIfExists(partial);
         }
+    }
+
+    private BackupSummary record(BackupSummary summary) {
+        LogEvent.BACKUP_WRITTEN
+                .on(log)
+                .log(
+                        "Backup {} has {} topics with {} entries in {} bytes, and omits {} leased entries",
+                        summary.id(),
+                        summary.topics(),
+                        summary.entries(),
+                        summary.fileBytes(),
+                        summary.omittedLeases());
+        try (StoreRequests store = connect()) {
+            BackupHistory.add(store, summary);
+        }
+        return summary;
     }
 
     private static void forceDirectory(Path directory) throws IOException {
@@ -171,6 +224,27 @@ public final class SyncBackups {
                 channel.force(true);
             }
         }
+    }
+
+    /**
+     * Reads the last 100 complete backups that any node has made of this store, the latest first. The history of a restored store
+     * starts with the backup that it comes from.
+     *
+     * @since 0.3.0
+     */
+    public List<BackupRecord> history() {
+        try (StoreRequests store = connect()) {
+            return store.call(this::historyAsync);
+        }
+    }
+
+    /**
+     * Reads the {@link #history()} without blocking. Makes one attempt, under the rules of {@link SyncBackend}.
+     *
+     * @since 0.3.0
+     */
+    public CompletionStage<List<BackupRecord>> historyAsync() {
+        return BackupHistory.read(new StoreAccess(backend, timeout).admin());
     }
 
     /**
@@ -190,18 +264,19 @@ public final class SyncBackups {
      *
      * <p>All nodes may make this call at the same time. One of them imports, and another one takes over if it dies. The call
      * continues an unfinished restore of the same backup. After a complete restore, it changes nothing and does not need the file.
+     * A file that exists must still be readable, and must be that backup.
      *
      * @throws IOException if the file cannot be read; the call has written nothing
      * @throws InvalidBackupException if {@link #verify} refuses the file; the call has written nothing
-     * @throws RejectedException if the store has other data, belongs to another backup, or is too small; the call has written
-     *     nothing
+     * @throws RejectedException if the store has other data, belongs to another backup, or is too small, or if the file
+     *     is from {@linkplain #withOrigin another application}; the call has written nothing
      * @throws OutcomeUnknownException if the restore has started and may be {@linkplain RestoreState#UNFINISHED unfinished}
      */
     public RestoreOutcome restore(Path file, RestoreOptions options) throws IOException {
         requireNonNull(file, "file");
         requireNonNull(options, "options");
         try (StoreRequests store = connect()) {
-            return new RestoreRun(store, options, new ProgressReporter(listener, time)).run(file);
+            return new RestoreRun(store, origin, options, new ProgressReporter(listener, time)).run(file);
         }
     }
 

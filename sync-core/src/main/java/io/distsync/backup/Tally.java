@@ -43,7 +43,8 @@ final class Tally {
         mostExpiring = mostExpiring.max(other.mostExpiring);
     }
 
-    BackupSummary toSummary(UUID id, String mode, long startedMillis, long finishedMillis, long fileBytes) {
+    BackupSummary toSummary(
+            UUID id, String mode, BackupOrigin origin, long startedMillis, long finishedMillis, long fileBytes) {
         return new BackupSummary(
                 id,
                 mode,
@@ -57,6 +58,7 @@ final class Tally {
                 omittedExpiring,
                 highestEpoch,
                 Duration.ofMillis(longestLease.value()),
-                fileBytes);
+                fileBytes,
+                origin);
     }
 }

@@ -109,6 +109,7 @@ class BackupTest extends BackupTestBase {
 
         assertThat(SyncBackups.verify(file)).isEqualTo(first);
         assertThat(late).hasContent("other");
+        assertThat(backups(source).history()).extracting(BackupRecord::id).containsExactly(first.id());
     }
 
     @Test
@@ -281,5 +282,33 @@ class BackupTest extends BackupTestBase {
 
         assertThat(to.topics()).containsExactly("map");
         assertThat(to.contents().get("map")).isEqualTo(from.contents().get("map"));
+    }
+
+    @Test
+    void historyKeepsTheLatestBackupsAndSkipsMalformedRecords() throws IOException {
+        from.write("sync.backups", put("edited", "{}"));
+        for (int i = 0; i < 105; i++) {
+            backups(source).backUp(OutputStream.nullOutputStream());
+        }
+        BackupSummary last = backUp(source);
+
+        assertThat(from.entries("sync.backups")).hasSize(100);
+        assertThat(backups(source).history())
+                .hasSize(99)
+                .first()
+                .extracting(BackupRecord::id)
+                .isEqualTo(last.id());
+    }
+
+    @Test
+    void storeThatRefusesWritesIsBackedUp() throws IOException {
+        fillSource();
+
+        BackupSummary summary = backUp(InterceptedBackend.before(source, "commit", "sync.backups", count -> {
+            throw new RejectedException("full");
+        }));
+
+        assertThat(SyncBackups.verify(file)).isEqualTo(summary);
+        assertThat(backups(source).history()).isEmpty();
     }
 }

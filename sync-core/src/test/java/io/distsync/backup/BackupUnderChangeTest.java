@@ -189,7 +189,7 @@ class BackupUnderChangeTest extends BackupTestBase {
         AtomicLong tokens = new AtomicLong();
 
         backUp(new InterceptedBackend(source, (operation, topic, request) -> {
-            if (operation.equals("peek") && !topic.equals("sync.restore")) {
+            if (operation.equals("peek") && !topic.startsWith("sync.")) {
                 from.fence(topic, "writer", new Version(1, tokens.incrementAndGet(), 0));
             }
             return request.get();

@@ -7,6 +7,7 @@ import static io.distsync.backup.DirectStore.key;
 import static io.distsync.backup.DirectStore.leased;
 import static io.distsync.backup.DirectStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.LeaseOptions;
@@ -21,6 +22,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.config.ConfigChange;
+import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts;
 import io.distsync.event.CommitGate;
 import io.distsync.event.EventHandler;
@@ -36,6 +38,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.shard.ShardGroup;
 import io.distsync.version.Version;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -381,6 +384,33 @@ public abstract class BackupConformance {
                 .first()
                 .extracting(Entry::version)
                 .isEqualTo(later);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("K14: a backup names its origin, another application refuses it, and both stores record it")
+    void backupIsNamedAndRecorded(Direction direction) throws IOException {
+        Stores stores = stores(direction);
+        BackupOrigin shop = new BackupOrigin("shop", "production");
+        new DirectStore(stores.source()).write("map", put("a", "1"));
+        SyncBackups source = SyncBackups.of(stores.source()).withOrigin(shop);
+        SyncBackups target = SyncBackups.of(stores.target());
+        assertThat(source.history()).isEmpty();
+
+        BackupSummary first = source.backUp(OutputStream.nullOutputStream());
+        BackupSummary second = source.backUp(file);
+
+        assertThat(SyncBackups.verify(file).origin()).isEqualTo(shop);
+        assertThat(source.history()).extracting(BackupRecord::id).containsExactly(second.id(), first.id());
+        assertThatThrownBy(() -> target.withOrigin(new BackupOrigin("billing", "production"))
+                        .restore(file, WITHOUT_WAIT))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContainingAll("'shop'", "'billing'");
+        assertThat(new DirectStore(stores.target()).topics()).isEmpty();
+        target.withOrigin(shop).restore(file, WITHOUT_WAIT);
+        assertThat(target.history())
+                .containsExactly(new BackupRecord(
+                        second.id(), shop, second.started(), second.finished(), 1, 1, Files.size(file)));
     }
 
     /** Repeats a write on its own thread. */

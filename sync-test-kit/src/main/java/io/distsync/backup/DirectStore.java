@@ -165,6 +165,7 @@ final class DirectStore {
         return contents;
     }
 
+    /** Returns all names, except for the history of the backups. */
     Set<String> topics() {
         Set<String> topics = new TreeSet<>();
         String cursor = null;
@@ -174,6 +175,7 @@ final class DirectStore {
             topics.addAll(page.topics());
             cursor = page.next();
         } while (cursor != null);
+        topics.remove("sync.backups");
         return topics;
     }
 

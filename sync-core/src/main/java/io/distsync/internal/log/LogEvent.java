@@ -303,6 +303,10 @@ public enum LogEvent implements DocumentedLogEvent {
     BACKUP_WRITTEN("sync.backup.written", Level.INFO, "a backup is complete"),
     BACKUP_OMITTED("sync.backup.omitted", Level.WARN, "a backup lacks entries with a time to live"),
     STORE_DATA_LOST("sync.store.data_lost", Level.ERROR, "the store has lost data; backups are refused"),
+    BACKUP_UNRECORDED(
+            "sync.backup.unrecorded", Level.WARN, "a backup is complete, but the store did not accept its record"),
+    RESTORE_FOREIGN(
+            "sync.restore.foreign", Level.WARN, "the backup that is about to be restored is from another store"),
     RESTORE_STARTED("sync.restore.started", Level.INFO, "this node imports a backup, or takes over an import"),
     RESTORE_WAITING("sync.restore.waiting", Level.INFO, "another node imports the backup"),
     RESTORE_COMPLETED("sync.restore.completed", Level.INFO, "the restored store is ready for use"),

@@ -14,6 +14,7 @@ import io.distsync.backend.raft.internal.disk.MemberDirectory;
 import io.distsync.backend.raft.internal.disk.OfflineReader;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.Topics;
+import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
@@ -38,7 +39,7 @@ final class OfflineExport {
 
     private OfflineExport() {}
 
-    static BackupSummary run(Path directory, Path file) throws IOException {
+    static BackupSummary run(Path directory, Path file, BackupOrigin origin) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw failure(directory, "it does not exist", null);
         }
@@ -52,6 +53,7 @@ final class OfflineExport {
         try (EventLoop loop = EventLoop.start("distsync-raft-export");
                 SyncBackend backend = new StoreClient(new FrozenStore(state.topics(), loop))) {
             summary = SyncBackups.of(backend)
+                    .withOrigin(origin)
                     .withTime(new StoppedClock(state.lastWritten()), loop.scheduler())
                     .backUp(file);
         }

@@ -13,6 +13,7 @@ import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.disk.Settings;
 import io.distsync.backend.raft.internal.disk.Tls;
 import io.distsync.backend.raft.internal.state.StateDigest;
+import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
@@ -93,7 +94,16 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
      *     be written
      */
     public static BackupSummary exportOffline(Path directory, Path file) throws IOException {
-        return OfflineExport.run(requireNonNull(directory, "directory"), requireNonNull(file, "file"));
+        return exportOffline(directory, file, BackupOrigin.UNKNOWN);
+    }
+
+    /**
+     * Writes a backup as {@link #exportOffline(Path, Path)} does, and names its application and store.
+     *
+     * @since 0.3.0
+     */
+    public static BackupSummary exportOffline(Path directory, Path file, BackupOrigin origin) throws IOException {
+        return OfflineExport.run(directory, file, origin);
     }
 
     /**

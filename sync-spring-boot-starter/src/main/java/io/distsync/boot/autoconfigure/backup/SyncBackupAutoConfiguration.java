@@ -4,8 +4,11 @@ import io.distsync.admin.SyncAdmin;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.admin.SyncAdminAutoConfiguration;
+import io.distsync.boot.internal.restore.BackupOrigins;
 import io.distsync.time.TimeSource;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -18,6 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link SyncBackups} and for the endpoint {@code syncbackup}. */
 @AutoConfiguration(after = SyncAdminAutoConfiguration.class)
@@ -28,9 +32,20 @@ public final class SyncBackupAutoConfiguration {
     @Bean
     @Lazy
     @ConditionalOnMissingBean
-    SyncBackups syncBackups(ActiveService active) {
+    SyncBackups syncBackups(ActiveService active, Environment environment) {
         return SyncBackups.of(active.service().backend())
+                .withOrigin(BackupOrigins.of(environment))
                 .withCodec(active.service().codec());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetersConfiguration {
+
+        @Bean
+        BackupMeterBinder syncBackupMeters(ObjectProvider<SyncBackups> backups, TimeSource time) {
+            return new BackupMeterBinder(backups::getObject, time);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -47,7 +62,7 @@ public final class SyncBackupAutoConfiguration {
 
             @Bean
             @ConditionalOnProperty(value = ACCESS, havingValue = "unrestricted")
-            @RegisterReflectionForBinding(SyncBackupEndpoint.Status.class)
+            @RegisterReflectionForBinding(SyncBackupEndpoint.Report.class)
             SyncBackupEndpoint syncBackupEndpoint(SyncBackups backups, SyncAdmin admin, TimeSource time) {
                 return new SyncBackupEndpoint(backups, admin, time);
             }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.admin.Action;
 import io.distsync.admin.SyncAdmin;
+import io.distsync.backup.BackupRecord;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.NotAppliedException;
@@ -14,7 +15,10 @@ import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -31,8 +35,17 @@ final class SyncBackupEndpoint {
 
     private static final Action ACTION = new Action("backups", "store", "create", "", "", Map.of());
 
+    private static final long HISTORY_TIMEOUT_SECONDS = 2;
+
+    /** The backups of this node, and the history of the cluster unless the store does not respond. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record Status(@Nullable Backup running, @Nullable Backup last) implements OperationResponseBody {}
+    record Report(
+            @Nullable Backup running,
+            @Nullable Backup last,
+            @Nullable List<BackupRecord> history) implements OperationResponseBody {}
+
+    private record Status(
+            @Nullable Backup running, @Nullable Backup last) {}
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Backup(
@@ -81,7 +94,16 @@ final class SyncBackupEndpoint {
     }
 
     @ReadOperation
-    Status status() {
+    Report read() {
+        Status own = status();
+        return CompletableFuture.completedFuture(backups)
+                .thenCompose(SyncBackups::historyAsync)
+                .orTimeout(HISTORY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((history, failure) -> new Report(own.running(), own.last(), history))
+                .join();
+    }
+
+    private Status status() {
         return requireNonNull(status.get());
     }
 

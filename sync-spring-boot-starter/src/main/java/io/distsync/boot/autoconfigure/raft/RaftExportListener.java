@@ -1,8 +1,10 @@
 package io.distsync.boot.autoconfigure.raft;
 
 import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.backup.BackupOrigin;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
+import io.distsync.boot.internal.restore.BackupOrigins;
 import io.distsync.error.SyncException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,13 +49,16 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
                     PROPERTY + " is set, but the application has no Raft mode",
                     "Add the dependency io.distsync:sync-raft.");
         }
-        export(binder.bindOrCreate("sync.raft", SyncRaftProperties.class).determineDirectory(), file.get());
+        export(
+                binder.bindOrCreate("sync.raft", SyncRaftProperties.class).determineDirectory(),
+                file.get(),
+                BackupOrigins.of(event.getEnvironment()));
         System.exit(0);
     }
 
-    private static void export(Path directory, String file) {
+    private static void export(Path directory, String file, BackupOrigin origin) {
         try {
-            RaftSyncBackend.exportOffline(directory, Path.of(file));
+            RaftSyncBackend.exportOffline(directory, Path.of(file), origin);
         } catch (IOException | IllegalArgumentException | SyncException e) {
             SyncConfigurationException failure = new SyncConfigurationException(
                     "The export to " + file + " failed: " + e.getMessage(),

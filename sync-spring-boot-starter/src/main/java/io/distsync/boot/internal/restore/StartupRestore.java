@@ -2,6 +2,7 @@ package io.distsync.boot.internal.restore;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.InvalidBackupException;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.RestoreOutcome;
@@ -15,6 +16,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,17 +41,19 @@ public final class StartupRestore {
 
     private final SyncRestoreProperties properties;
     private final Path file;
+    private final Environment environment;
 
-    private StartupRestore(SyncRestoreProperties properties, Path file) {
+    private StartupRestore(SyncRestoreProperties properties, Path file, Environment environment) {
         this.properties = properties;
         this.file = file;
+        this.environment = environment;
     }
 
     /** Returns the restore, if the environment names a file. */
     public static Optional<StartupRestore> of(Environment environment) {
         SyncRestoreProperties properties = properties(environment);
         return Optional.ofNullable(properties.file())
-                .map(file -> new StartupRestore(properties, Path.of(file).toAbsolutePath()));
+                .map(file -> new StartupRestore(properties, Path.of(file).toAbsolutePath(), environment));
     }
 
     static SyncRestoreProperties properties(Environment environment) {
@@ -79,6 +83,7 @@ public final class StartupRestore {
      */
     void into(SyncBackend backend) {
         SyncBackups backups = SyncBackups.of(backend)
+                .withOrigin(expectedOrigin())
                 .withTimeout(properties.timeout())
                 .withProgress(new ProgressLog(file, TimeSource.system()));
         LogEvent.RESTORE_REQUESTED
@@ -91,11 +96,7 @@ public final class StartupRestore {
         try (shutdown) {
             RestoreOptions options = new RestoreOptions(properties.minimumEpoch(), properties.leaseWait());
             if (backups.restore(file, options) == RestoreOutcome.ALREADY_COMPLETE) {
-                LogEvent.RESTORE_NOT_REPEATED
-                        .on(log)
-                        .log("The store has a complete restore, so nothing was restored. Remove sync.restore.file;"
-                                + " otherwise, a store that loses its data returns to this backup at the next start");
-                Disagreements.of(backend).add(Disagreements.Kind.RESTORE, "", "The restore is complete. " + REMEDY);
+                reportNotRepeated(backend);
             } else if (backend.info().serializes()) { // A store of objects is empty at every start.
                 Disagreements.of(backend)
                         .report(
@@ -108,5 +109,26 @@ public final class StartupRestore {
         } catch (IOException | SyncException e) {
             throw shutdown.hasHappened() ? RestoreFailures.stopped(file, e) : RestoreFailures.of(file, e);
         }
+    }
+
+    private BackupOrigin expectedOrigin() {
+        BackupOrigin own = BackupOrigins.of(environment);
+        String accepted =
+                environment.getProperty("sync.restore.application", "").strip();
+        return accepted.isEmpty() ? own : new BackupOrigin(accepted, own.store());
+    }
+
+    /** Without the file, nothing shows that the earlier restore was the one that the operator asks for. */
+    private void reportNotRepeated(SyncBackend backend) {
+        String state = Files.exists(file)
+                ? "The restore is complete"
+                : "The file " + file + " does not exist, and the store has the data of an earlier restore";
+        LogEvent.RESTORE_NOT_REPEATED
+                .on(log)
+                .log(
+                        "{}, so nothing was restored. Remove sync.restore.file;"
+                                + " otherwise, a store that loses its data returns to this backup at the next start",
+                        state);
+        Disagreements.of(backend).add(Disagreements.Kind.RESTORE, "", state + ". " + REMEDY);
     }
 }

@@ -44,6 +44,7 @@ final class VerifyCommand implements ApplicationListener<ApplicationEnvironmentP
             return """
                     %s is a complete backup. Nothing was restored.
                       id:            %s
+                      origin:        %s
                       mode:          %s
                       time:          %s to %s
                       contents:      %s topics, %s entries, %s fences, %s logged changes
@@ -52,6 +53,7 @@ final class VerifyCommand implements ApplicationListener<ApplicationEnvironmentP
                     """.formatted(
                             file,
                             backup.id(),
+                            backup.origin(),
                             Text.quote(backup.mode()),
                             backup.started(),
                             backup.finished(),

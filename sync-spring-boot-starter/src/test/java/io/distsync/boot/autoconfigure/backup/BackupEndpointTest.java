@@ -156,7 +156,7 @@ class BackupEndpointTest {
     void postReturnsAnAuditedFileOnTheManagementPort() throws Exception {
         store.write(service -> service.send(Topic.of("password", String.class), "s3cret"));
         start(OPEN, "--management.server.address=127.0.0.1", "--management.server.port=0");
-        assertThat(get().body()).isEqualTo("{}");
+        assertThat(get().body()).isEqualTo("{\"history\":[]}");
 
         HttpResponse<Path> response =
                 post("{\"actor\": \"ada\", \"reason\": \"nightly\"}", BodyHandlers.ofFile(directory.resolve("file")));
@@ -168,6 +168,8 @@ class BackupEndpointTest {
         BackupSummary summary = SyncBackups.verify(response.body());
         assertThat(status().at("/last/outcome").asString()).isEqualTo("completed");
         assertThat(status().at("/last/bytes").asLong()).isEqualTo(summary.fileBytes());
+        assertThat(status().at("/history/0/id").asString())
+                .isEqualTo(summary.id().toString());
         assertThat(get().body()).doesNotContain("s3cret");
         assertThat(audit().details())
                 .containsEntry("kind", "backups")

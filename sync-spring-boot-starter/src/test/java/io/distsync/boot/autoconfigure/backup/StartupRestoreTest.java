@@ -9,12 +9,14 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.InvalidBackupException;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.RestoreState;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -305,5 +308,65 @@ class StartupRestoreTest {
             }
         }
         assertThat(requests).startsWith("peek").containsOnlyOnce("peek");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--sync.restore.file|x.backup",
+                "--sync.restore.file x.backup",
+                "--sync.restore.file=|x.backup",
+                "--sync.restore.file",
+                "-Dsync.restore.file=x.backup",
+                "sync.restore.file=x.backup",
+                "--sync.restore.verify|x.backup",
+                "--sync.prefix|shop"
+            })
+    void argumentThatLosesItsValueFailsTheStart(String arguments) {
+        assertThatThrownBy(() -> start(arguments.split("[|]")))
+                .isInstanceOf(SyncConfigurationException.class)
+                .hasMessageContaining("reads no value");
+    }
+
+    @Test
+    void emptyVariableOfAScriptMeansNoRestore() {
+        try (var context = start("--sync.restore.file=", "--shop.greeting=hello")) {
+            assertThat(visit(context).value()).isOne();
+        }
+    }
+
+    @Test
+    void restoredStoreStartsWithoutItsFileButNotWithAnUnreadableOne() throws IOException {
+        start(restore()).close();
+
+        Files.writeString(file, "<html>401</html>");
+        assertThatThrownBy(() -> start(restore())).hasRootCauseInstanceOf(InvalidBackupException.class);
+        assertThatThrownBy(() -> start("--sync.restore.file=" + directory))
+                .hasRootCauseInstanceOf(InvalidBackupException.class);
+
+        Files.delete(file);
+        assertThat(healthAfterStart(restore()))
+                .contains(file + " does not exist")
+                .doesNotContain("The restore is complete");
+    }
+
+    @Test
+    void foreignBackupIsReportedBeforeTheRestore(CapturedOutput output) throws IOException {
+        Files.delete(file);
+        try (TestStore source = new TestStore()) {
+            SyncBackups.of(source.backend())
+                    .withOrigin(new BackupOrigin("billing", "staging"))
+                    .backUp(file);
+        }
+        String name = "--spring.application.name=shop";
+
+        assertThatThrownBy(() -> start(restore(), name)).hasMessageContaining("sync.restore.application=billing");
+        assertThat(SyncBackups.of(store.backend()).restoreState()).isEqualTo(RestoreState.NONE);
+
+        start(restore(), name, "--sync.restore.application=billing").close();
+        assertThat(output)
+                .containsPattern("on store 'staging'.*The restore continues")
+                .containsSubsequence("The restore continues", "Restoring backup")
+                .doesNotContain("Ignoring");
     }
 }

@@ -1,0 +1,13 @@
+package io.distsync.backup;
+
+import java.time.Instant;
+import java.util.UUID;
+
+/**
+ * A complete backup, as the {@linkplain SyncBackups#history() history} of its store lists it. The components are those of its
+ * {@link BackupSummary}.
+ *
+ * @since 0.3.0
+ */
+public record BackupRecord(
+        UUID id, BackupOrigin origin, Instant started, Instant finished, long topics, long entries, long fileBytes) {}
