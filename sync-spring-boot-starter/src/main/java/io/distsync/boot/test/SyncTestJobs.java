@@ -82,6 +82,10 @@ public final class SyncTestJobs {
      * @throws AssertionError if the clock has to stop more than 10,000 times
      */
     public List<JobRecord> advance(Duration duration) {
+        return advance(duration, MAX_STEPS);
+    }
+
+    List<JobRecord> advance(Duration duration, int maxSteps) {
         if (duration.isNegative()) {
             throw new IllegalArgumentException(
                     "the duration must not be negative, but is " + duration + "; use restartAt to set the clock back");
@@ -89,7 +93,7 @@ public final class SyncTestJobs {
         Instant end = clock.instant().plus(duration);
         begin();
         requireStarted();
-        clock.whileReleasing(() -> stepTo(end));
+        clock.whileReleasing(() -> stepTo(end, maxSteps));
         return results.records();
     }
 
@@ -150,7 +154,7 @@ public final class SyncTestJobs {
         }
     }
 
-    private void stepTo(Instant end) {
+    private void stepTo(Instant end, int maxSteps) {
         for (int step = 1; ; step++) {
             await(job -> isDue(job, clock.instant()));
             results.throwFailures();
@@ -160,8 +164,8 @@ public final class SyncTestJobs {
                 clock.set(end);
                 return;
             }
-            if (step > MAX_STEPS) {
-                throw new AssertionError("The clock has stopped at " + MAX_STEPS + " due times before " + end
+            if (step > maxSteps) {
+                throw new AssertionError("The clock has stopped at " + maxSteps + " due times before " + end
                         + ", and job '" + Text.quote(next.get().name())
                         + "' is due again. Pause frequent jobs with SyncJobs.pause, or skip ahead with restartAt");
             }

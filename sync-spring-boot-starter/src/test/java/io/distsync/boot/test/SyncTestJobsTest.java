@@ -16,7 +16,6 @@ import io.distsync.job.JobSchedule;
 import io.distsync.job.JobStatus;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
-import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -179,12 +178,11 @@ class SyncTestJobsTest {
     }
 
     @Test
-    @FullBuildTest
     void advanceOverTooManyDueTimesNamesTheFrequentJob() {
         jobs.schedule("extra", JobSchedule.fixedRate(Duration.ofSeconds(1)), run -> {});
 
-        assertThatThrownBy(() -> test.advance(Duration.ofDays(365)))
-                .hasMessageContainingAll("10000 due times", "job 'extra' is due again");
+        assertThatThrownBy(() -> test.advance(Duration.ofDays(365), 20))
+                .hasMessageContainingAll("20 due times", "job 'extra' is due again");
     }
 
     @Test

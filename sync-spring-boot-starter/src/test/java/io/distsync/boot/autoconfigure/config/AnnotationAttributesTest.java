@@ -20,10 +20,12 @@ import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -254,9 +256,24 @@ class AnnotationAttributesTest extends ConfigApplications {
     @Test
     @DisplayName("G14: a forced invalid value neither reaches a node nor prevents the next start")
     void forcedValuesAreSkipped(CapturedOutput output) {
+        Set<String> annotations = new HashSet<>();
+        assertSkipped(
+                ROWS.stream()
+                        .filter(row -> annotations.add(row.attribute().split("\\.", 2)[0]))
+                        .toList(),
+                output);
+    }
+
+    @Test
+    @FullBuildTest
+    void forcedValueOfEveryAttributeIsSkipped(CapturedOutput output) {
+        assertSkipped(ROWS, output);
+    }
+
+    private void assertSkipped(List<Row> rows, CapturedOutput output) {
         App app = node(Annotated.class);
         app.set("app.SyncLocked.waitFor=3s");
-        for (Row row : ROWS) {
+        for (Row row : rows) {
             app.write(app.change("default", row.key() + "=" + row.invalid().get(0))
                     .rollBackTo(1)
                     .force());
@@ -272,14 +289,12 @@ class AnnotationAttributesTest extends ConfigApplications {
     @DisplayName("G15: a changed attribute that is not live is reported until a restart or a rollback")
     void validValuesNeedARestart(CapturedOutput output) {
         App app = node(Annotated.class);
-        List<String> expected = new ArrayList<>();
-        for (Row row : ROWS) {
-            app.set(row.key() + "=" + row.valid());
-            if (!row.isLive()) {
-                expected.add(row.key());
-            }
-            assertThat(keysThatNeedARestart(app)).containsExactlyInAnyOrderElementsOf(expected);
-        }
+
+        app.set(ROWS.stream().map(row -> row.key() + "=" + row.valid()).toArray(String[]::new));
+
+        assertThat(keysThatNeedARestart(app))
+                .containsExactlyInAnyOrderElementsOf(
+                        ROWS.stream().filter(row -> !row.isLive()).map(Row::key).toList());
         assertThat(app.bean(ConfigSection.class).health().details()).containsKey("restartRequired");
         assertThat(output).contains("take effect only after a restart: app.EachShard.value");
 

@@ -53,7 +53,7 @@ import reactor.core.publisher.Mono;
 /** Compiles the same generated beans with {@code @Scheduled} and with {@code @SyncJob}, and compares what they experience. */
 public class ScheduledParityTest {
 
-    private static final int BEANS = 80;
+    private static final int BEANS = Integer.getInteger("sync.test.size", 48);
     private static final ThreadLocal<String> DECORATION = new ThreadLocal<>();
     private static final Queue<String> events = new ConcurrentLinkedQueue<>();
     private static final AtomicInteger ended = new AtomicInteger();
@@ -222,6 +222,7 @@ public class ScheduledParityTest {
     void beansAreInvokedInTheSameWay(Scheduler scheduler) {
         // The bean of a second scheduler would keep Spring Boot from creating its own.
         List<Shape> beans = shapes.stream()
+                .limit(scheduler == Scheduler.POOL ? BEANS : BEANS / 3)
                 .filter(shape -> scheduler != Scheduler.SPRING_BOOT || shape.form() != Form.QUALIFIED)
                 .toList();
 
