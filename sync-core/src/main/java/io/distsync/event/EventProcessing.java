@@ -54,9 +54,10 @@ public sealed interface EventProcessing permits EventWork {
     boolean isBusy();
 
     /**
-     * Returns whether an event handler or a projection with a shared read model has been started and not closed.
+     * Returns a future that completes as soon as an event handler or a projection with a shared read model is started and not
+     * closed, which may be now. Its callbacks must not block.
      *
      * @since 0.3.0
      */
-    boolean hasSharedConsumers();
+    CompletableFuture<Void> whenSharedConsumerStarted();
 }

@@ -44,6 +44,7 @@ final class EventWork implements EventProcessing {
     private volatile @Nullable Function<DataSource, SqlReadModel.Transactions> transactions;
     private volatile @Nullable HandlerStart startup;
     private volatile CompletableFuture<Void> readiness = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> sharedWorker = new CompletableFuture<>();
     private volatile boolean shuttingDown;
     private volatile boolean suspended;
     private final AtomicInteger deliveries = new AtomicInteger();
@@ -113,8 +114,11 @@ final class EventWork implements EventProcessing {
         otherThreads().forEach(Thread::interrupt);
     }
 
-    Subscription register(Worker worker) {
+    synchronized Subscription register(Worker worker) {
         workers.add(worker);
+        if (worker.isShared()) {
+            sharedWorker.complete(null);
+        }
         return () -> workers.remove(worker);
     }
 
@@ -167,7 +171,10 @@ final class EventWork implements EventProcessing {
     }
 
     @Override
-    public boolean hasSharedConsumers() {
-        return workers.stream().anyMatch(Worker::isShared);
+    public synchronized CompletableFuture<Void> whenSharedConsumerStarted() {
+        if (sharedWorker.isDone() && workers.stream().noneMatch(Worker::isShared)) {
+            sharedWorker = new CompletableFuture<>();
+        }
+        return sharedWorker.copy();
     }
 }

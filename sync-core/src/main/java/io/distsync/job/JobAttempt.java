@@ -7,6 +7,7 @@ import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.CurrentRun;
 import io.distsync.internal.recipe.FinishableRun;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.internal.service.RecipeMap;
@@ -44,7 +45,6 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final Duration TIME_TO_RETURN = Duration.ofSeconds(1);
-    private static final ThreadLocal<JobAttempt> CURRENT = new ThreadLocal<>();
 
     private final Context context;
     private final LocalJob job;
@@ -65,6 +65,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     private volatile @Nullable Ending stop;
     private volatile boolean draining;
     private volatile boolean joined;
+    private volatile boolean failureHandled;
     private volatile @Nullable String skipReason;
     private volatile long deadlineNanos;
     private volatile long stopNanos;
@@ -86,8 +87,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
 
     /** Returns whether the current thread runs a task of these jobs. */
     static boolean isInTask(Context context) {
-        JobAttempt current = CURRENT.get();
-        return current != null && current.context.equals(context);
+        return CurrentRun.get() instanceof JobAttempt current && current.context.equals(context);
     }
 
     /** Returns a future that completes when the task has returned and its outcome is recorded, or the claim has failed. */
@@ -169,7 +169,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     private @Nullable Ending callTask() {
         boolean started = enter();
         Throwable failure = null;
-        CURRENT.set(this);
+        CurrentRun.set(this);
         try {
             if (started) {
                 job.task().run(this);
@@ -177,13 +177,13 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         } catch (Throwable e) {
             failure = e;
         } finally {
-            CURRENT.remove();
+            CurrentRun.clear();
         }
         Ending ending = exit(failure);
         if (failure != null && (ending.outcome() == JobOutcome.FAILED || !(failure instanceof InterruptedException))) {
             LogEvent.JOBS_TASK_FAILED
                     .on(log)
-                    .setCause(failure)
+                    .setCause(failureHandled ? null : failure)
                     .log("The task of {} for {} has thrown an exception", slot, due());
             report(failure);
         }
@@ -350,6 +350,11 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     @Override
     public boolean isSkipped() {
         return skipReason != null;
+    }
+
+    @Override
+    public void markFailureHandled() {
+        failureHandled = true;
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class SyncJobs implements AutoCloseable {
     private final Duration stopTimeout;
     private final UnaryOperator<JobTask> decorator;
     private final Set<String> names = new HashSet<>();
+    private CompletableFuture<Void> nextJob = new CompletableFuture<>();
     private volatile boolean closed;
 
     private SyncJobs(Builder builder) {
@@ -123,6 +124,20 @@ public final class SyncJobs implements AutoCloseable {
         LocalJob job = new LocalJob(
                 name, rule, decorated, group, context.runtime().time().nanos());
         context.mailbox().post(() -> driver.add(job));
+        nextJob.complete(null);
+    }
+
+    /**
+     * Returns a future that completes as soon as this node has scheduled a job, which may be now. A container uses it to keep the
+     * process alive. Its callbacks must not block.
+     *
+     * @since 0.3.0
+     */
+    public synchronized CompletableFuture<Void> whenScheduled() {
+        if (names.isEmpty() && nextJob.isDone()) {
+            nextJob = new CompletableFuture<>();
+        }
+        return nextJob.copy();
     }
 
     /**

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -53,6 +55,49 @@ class WorkerProcessTest {
         Worker worker = start("local", "--parts=" + parts, "--sync.lifecycle.keep-alive=" + keepAlive);
         assertThat(worker.process().waitFor()).as(worker.output()).isEqualTo(code);
         assertThat(worker.output()).contains(code == 0 ? "main returns" : "the runner fails");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis", "kafka", "jdbc", "raft"})
+    @DisplayName("Y1: no thread of a store's client keeps the JVM alive")
+    void exitsWithoutASignal(String mode) throws Exception {
+        switch (mode) {
+            case "jdbc" -> {
+                PostgresServer postgres = PostgresServer.shared();
+                assertExits(
+                        mode,
+                        "--spring.datasource.url=" + PostgresServer.url(postgres.port(), postgres.createDatabase()));
+            }
+            case "raft" ->
+                assertExits(
+                        mode,
+                        "--sync.raft.members=a=127.0.0.1:" + Ports.free(),
+                        "--sync.raft.name=a",
+                        "--sync.raft.directory=" + directory.resolve("a"));
+            default -> {
+                try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE);
+                        EmbeddedKafka kafka = mode.equals("kafka") ? EmbeddedKafka.launch() : null) {
+                    assertExits(
+                            mode,
+                            "--spring.data.redis.url=" + redis.uri(),
+                            "--spring.kafka.bootstrap-servers=" + (kafka == null ? "" : kafka.bootstrapServers()));
+                }
+            }
+        }
+    }
+
+    private void assertExits(String mode, String... store) throws Exception {
+        Worker worker = start(
+                mode,
+                Stream.concat(Stream.of(ALL, "--sync.lifecycle.keep-alive=false"), Stream.of(store))
+                        .toArray(String[]::new));
+
+        worker.awaitEndOfMain();
+
+        assertThat(worker.process().waitFor(45, TimeUnit.SECONDS))
+                .as(worker.output())
+                .isTrue();
+        assertThat(worker.process().exitValue()).as(worker.output()).isZero();
     }
 
     @Test
@@ -103,11 +148,7 @@ class WorkerProcessTest {
     void stopsWithoutRaftMajority() throws Exception {
         String members = "--sync.raft.members=a=127.0.0.1:" + Ports.free() + ",b=127.0.0.1:" + Ports.free();
         Worker other = start(
-                "raft",
-                "--parts=job",
-                members,
-                "--sync.raft.name=b",
-                "--sync.raft.directory=" + directory.resolve("b"));
+                "raft", "--parts=", members, "--sync.raft.name=b", "--sync.raft.directory=" + directory.resolve("b"));
         start("raft", ALL, members, "--sync.raft.name=a", "--sync.raft.directory=" + directory.resolve("a"))
                 .terminateAfter(() -> {
                     other.awaitAliveAfterMain();
@@ -152,8 +193,12 @@ class WorkerProcessTest {
             return Files.readString(log);
         }
 
-        void awaitAliveAfterMain() throws Exception {
+        void awaitEndOfMain() {
             await().atMost(Duration.ofMinutes(3)).until(() -> !process.isAlive() || output().contains("main returns"));
+        }
+
+        void awaitAliveAfterMain() throws Exception {
+            awaitEndOfMain();
             assertThat(process.waitFor(2, TimeUnit.SECONDS)).as(output()).isFalse();
         }
 

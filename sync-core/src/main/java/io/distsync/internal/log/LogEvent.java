@@ -112,9 +112,7 @@ public enum LogEvent implements DocumentedLogEvent {
             Level.WARN,
             "scheduled runs and projection switches have waited ten seconds for the application's runners"),
     READINESS_TIMED_OUT(
-            "sync.readiness.timed_out",
-            Level.WARN,
-            "scheduled runs and projection switches start although a runner has not returned"),
+            "sync.readiness.timed_out", Level.WARN, "scheduled runs start although a runner has not returned"),
     STATE_LISTENER_ON_MAP(
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),

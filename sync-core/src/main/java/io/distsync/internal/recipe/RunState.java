@@ -11,4 +11,7 @@ public interface RunState {
 
     /** Returns whether a transaction has tried to finish the run. */
     boolean isJoined();
+
+    /** Records that an error handler has received the exception of the task, so that the log need not repeat its stack trace. */
+    void markFailureHandled();
 }

@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
@@ -10,29 +9,34 @@ import io.distsync.internal.node.NodeEntry;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
 /**
- * Keeps the JVM alive for {@link BackgroundWork}, and puts the closing of the context under one {@link ShutdownDeadline}. As a
+ * Keeps the JVM alive for {@link BackgroundWork}, and puts the end of the context under one {@link ShutdownDeadline}. As a
  * post-processor, this bean is created before ordinary beans and destroyed after them, so both last until the backend has closed.
  */
-final class ContextLifetime implements BeanPostProcessor, SmartApplicationListener, DisposableBean {
+final class ContextLifetime
+        implements DestructionAwareBeanPostProcessor, SmartLifecycle, SmartApplicationListener, DisposableBean {
+
+    /*
+     * A failed refresh publishes no event. Its first sign is that the starting thread stops or destroys a bean, so this bean
+     * counts as running in the first phase that stops. Any sign that the startup continues ends that deadline again.
+     */
 
     private final ApplicationContext context;
     private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
-    private final AtomicBoolean mayKeepAlive = new AtomicBoolean();
+    private volatile @Nullable Thread starting = Thread.currentThread();
     private volatile @Nullable Supplier<ShutdownDeadline> shutdown;
     private volatile @Nullable ShutdownDeadline deadline;
 
@@ -51,38 +55,101 @@ final class ContextLifetime implements BeanPostProcessor, SmartApplicationListen
         if (!context.equals(event.getSource())) {
             return;
         }
-        if (event instanceof ContextRefreshedEvent && shutdown == null) {
-            onRefresh();
-        } else if (event instanceof ContextClosedEvent && shutdown != null && deadline == null) {
-            deadline = shutdown.get();
-        } else if (event instanceof AvailabilityChangeEvent<?> change
-                && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-            keepAlive(); // A runner that outlasted the readiness timeout may have added work.
+        continueStartup();
+        if (event instanceof ContextRefreshedEvent) {
+            prepareDeadline(context.getBean(ActiveService.class));
+            context.getBean(Readiness.class).whenReadyOrTimedOut(this::onStarted);
+            return;
+        }
+        starting = null; // Every other event follows the refresh.
+        if (event instanceof ContextClosedEvent) {
+            beginDeadline();
         }
     }
 
-    private void onRefresh() {
-        Duration forWork = context.getBean(ShutdownTimes.class).forWork();
-        SyncService service = context.getBean(ActiveService.class).service();
-        shutdown = () -> ShutdownDeadline.begin(
-                forWork, () -> service.backend().read(NodeEntry.TOPIC, Selection.none()), TimeSource.system());
-        mayKeepAlive.set(context.getBean(SyncLifecycleProperties.class).keepAlive());
-        context.getBean(Readiness.class).whenReady(this::keepAlive);
+    private void onStarted() {
+        starting = null;
+        if (context.getBean(SyncLifecycleProperties.class).keepAlive()) {
+            var unused = BackgroundWork.whenDefinedIn(context).thenRun(this::keepAlive);
+        }
     }
 
     private void keepAlive() {
-        if (mayKeepAlive.get() && BackgroundWork.existsIn(context) && mayKeepAlive.getAndSet(false)) {
-            Thread thread = new Thread(destroyed::join, "distsync-keep-alive");
-            thread.setDaemon(false);
-            thread.start();
+        Thread thread = new Thread(destroyed::join, "distsync-keep-alive");
+        thread.setDaemon(false);
+        thread.start();
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        continueStartup();
+        if (bean instanceof ActiveService active) {
+            prepareDeadline(active);
+        }
+        return bean;
+    }
+
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return isRunning()
+                && (bean instanceof AutoCloseable || bean instanceof DisposableBean || bean instanceof ActiveService);
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String beanName) {
+        stop();
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public boolean isAutoStartup() {
+        return false;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return Thread.currentThread().equals(starting);
+    }
+
+    @Override
+    public void stop() {
+        if (isRunning()) {
+            beginDeadline();
+        }
+    }
+
+    private void continueStartup() {
+        if (isRunning()) {
+            endDeadline();
+        }
+    }
+
+    /** Looks up the beans in advance, because a context that ends creates none. */
+    private void prepareDeadline(ActiveService active) {
+        Duration forWork = context.getBean(ShutdownTimes.class).forWork();
+        shutdown = () -> ShutdownDeadline.begin(
+                forWork, () -> active.service().backend().read(NodeEntry.TOPIC, Selection.none()), TimeSource.system());
+    }
+
+    private void beginDeadline() {
+        if (shutdown != null && deadline == null) {
+            deadline = shutdown.get();
+        }
+    }
+
+    private void endDeadline() {
+        if (deadline != null) {
+            deadline.close();
+            deadline = null;
         }
     }
 
     @Override
     public void destroy() {
-        if (deadline != null) {
-            deadline.close();
-        }
+        starting = null;
+        endDeadline();
         destroyed.complete(null);
     }
 

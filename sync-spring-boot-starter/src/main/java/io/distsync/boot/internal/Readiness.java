@@ -4,8 +4,8 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -20,9 +20,12 @@ import org.springframework.context.event.SmartApplicationListener;
 /**
  * The moment from which one context may start scheduled runs and take work over from other nodes.
  *
- * <p>The context of a {@code SpringApplication} is ready when it first accepts traffic, which follows its runners. A runner may
- * never return, so the context is also ready after a timeout. Any other context is ready once it is refreshed and its parent is
- * ready. A context that closes earlier never becomes ready. A stop or a pause does not end the readiness. Thread-safe.
+ * <p>The context of a {@code SpringApplication} is ready when it first accepts traffic, which follows its runners. Any other
+ * context is ready once it is refreshed and its parent is ready. A context that closes earlier never becomes ready. A stop or a
+ * pause does not end the readiness.
+ *
+ * <p>A runner may never return, so work can choose to wait only until a timeout. Work that displaces other nodes must not, because
+ * a slow runner can still fail. Thread-safe.
  */
 public final class Readiness implements SmartApplicationListener, AutoCloseable {
 
@@ -36,11 +39,11 @@ public final class Readiness implements SmartApplicationListener, AutoCloseable 
     private final ApplicationContext context;
     private final Duration timeout;
     private final Scheduler timer;
-    private final List<Runnable> waiting = new ArrayList<>();
-    private volatile boolean ready;
+    private final Gate ready = new Gate();
+    private final Gate readyOrTimedOut = new Gate();
     private volatile boolean late;
     private volatile boolean refreshed;
-    private boolean closed;
+    private volatile boolean closed;
 
     /** @param timer a scheduler that this object closes */
     public Readiness(ApplicationContext context, Duration timeout, Scheduler timer) {
@@ -51,23 +54,27 @@ public final class Readiness implements SmartApplicationListener, AutoCloseable 
 
     /** Returns whether the context has become ready. */
     public boolean isReady() {
-        return ready;
+        return ready.isOpen();
+    }
+
+    /** Returns whether the context has become ready, or the timeout has elapsed. */
+    public boolean isReadyOrTimedOut() {
+        return readyOrTimedOut.isOpen();
     }
 
     /** Returns whether background work has been waiting for so long that an operator should know. */
     public boolean isLate() {
-        return late && !ready;
+        return late && !isReadyOrTimedOut();
     }
 
     /** Runs the action once when the context is ready, which may be now. The action must not block. */
     public void whenReady(Runnable action) {
-        synchronized (this) {
-            if (!ready) {
-                waiting.add(action);
-                return;
-            }
-        }
-        action.run();
+        ready.whenOpen(action);
+    }
+
+    /** Like {@link #whenReady}, but also runs the action when the timeout has elapsed. */
+    public void whenReadyOrTimedOut(Runnable action) {
+        readyOrTimedOut.whenOpen(action);
     }
 
     @Override
@@ -111,50 +118,80 @@ public final class Readiness implements SmartApplicationListener, AutoCloseable 
             becomeReady();
         } else {
             ofParent.whenReady(this::becomeReady);
+            ofParent.whenReadyOrTimedOut(this::endWait);
         }
     }
 
+    private boolean delaysWork() {
+        return !isReadyOrTimedOut() && BackgroundWork.awaitsReadinessIn(context);
+    }
+
     private void reportDelay() {
-        if (!ready && BackgroundWork.existsIn(context)) {
+        if (delaysWork()) {
             late = true;
             LogEvent.READINESS_AWAITED
                     .on(log)
                     .log(
-                            "Scheduled runs and projection switches wait up to {} for the application's runners."
+                            "Projection switches wait for the application's runners, and so do scheduled runs for up to {}."
                                     + " A runner that does not return should publish ReadinessState.ACCEPTING_TRAFFIC",
                             Text.of(timeout));
         }
     }
 
     private void stopWaiting() {
-        if (isLate()) {
+        if (delaysWork() && !timeout.isZero()) {
             LogEvent.READINESS_TIMED_OUT
                     .on(log)
                     .log(
-                            "Starting scheduled runs and projection switches, although the application is not ready"
-                                    + " after sync.lifecycle.readiness-timeout ({})",
+                            "Starting scheduled runs, although the application is not ready"
+                                    + " after sync.lifecycle.readiness-timeout ({}). Projection switches keep waiting",
                             Text.of(timeout));
         }
-        becomeReady();
+        endWait();
     }
 
     private void becomeReady() {
-        List<Runnable> actions;
-        synchronized (this) {
-            if (ready || closed) {
-                return;
-            }
-            ready = true;
-            actions = List.copyOf(waiting);
-            waiting.clear();
+        if (!closed) {
+            ready.open();
+            endWait();
         }
-        actions.forEach(Runnable::run);
-        timer.close();
+    }
+
+    private void endWait() {
+        if (!closed) {
+            readyOrTimedOut.open();
+            timer.close();
+        }
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
         closed = true;
         timer.close();
+    }
+
+    /** Runs each action once. Unlike a future, it does not swallow their exceptions. */
+    private static final class Gate {
+
+        private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+        private volatile boolean open;
+
+        boolean isOpen() {
+            return open;
+        }
+
+        void whenOpen(Runnable action) {
+            waiting.add(action);
+            if (open) {
+                open();
+            }
+        }
+
+        void open() {
+            open = true;
+            for (Runnable action = waiting.poll(); action != null; action = waiting.poll()) {
+                action.run();
+            }
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.distsync.boot.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
@@ -12,13 +11,11 @@ import static org.mockito.Mockito.verify;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
 import io.distsync.job.SyncJobs;
-import io.distsync.time.Scheduler;
-import java.time.Duration;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mockito.ArgumentCaptor;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -58,6 +55,7 @@ class ReadinessTest {
     }
 
     @Test
+    @DisplayName("Y2: a runner that fails prevents scheduled runs")
     void failingRunnerPreventsScheduledRuns() {
         assertThatThrownBy(() -> run(context -> {
                     throw new IllegalStateException("no data");
@@ -89,22 +87,6 @@ class ReadinessTest {
                 .close();
     }
 
-    @Test
-    void longWaitIsReportedUntilItEnds() {
-        Scheduler time = mock(Scheduler.class);
-        try (var context = new GenericApplicationContext()) {
-            Readiness readiness = new Readiness(context, Duration.ofMinutes(1), time);
-            context.registerBean("springApplicationArguments", Object.class);
-            context.registerBean(BackgroundWork.class, () -> () -> true);
-            context.addApplicationListener(readiness);
-            context.refresh();
-            fire(time, Duration.ofSeconds(10));
-            assertThat(readiness.isLate()).isTrue();
-            fire(time, Duration.ofMinutes(1));
-            assertThat(readiness.isLate()).isFalse();
-        }
-    }
-
     private static boolean isReady(ApplicationContext context) {
         return context.getBean(Readiness.class).isReady();
     }
@@ -117,11 +99,5 @@ class ReadinessTest {
                     context.registerBean(ApplicationRunner.class, () -> ignored -> runner.accept(context));
                 })
                 .run(arguments);
-    }
-
-    private static void fire(Scheduler timer, Duration delay) {
-        ArgumentCaptor<Runnable> task = ArgumentCaptor.captor();
-        verify(timer).schedule(task.capture(), eq(delay));
-        task.getValue().run();
     }
 }

@@ -93,8 +93,9 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
     }
 
     @Override
-    public boolean hasWork() {
-        return work.stream().anyMatch(EventProcessing::hasSharedConsumers);
+    public CompletableFuture<?> whenDefined() {
+        return CompletableFuture.anyOf(
+                work.stream().map(EventProcessing::whenSharedConsumerStarted).toArray(CompletableFuture[]::new));
     }
 
     private CompletableFuture<Void> suspend() {

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.internal.Readiness;
 import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
 import io.distsync.event.ProjectionStatus;
@@ -19,9 +20,11 @@ final class ProjectionsSection implements StatusSection {
 
     private final List<EventStore<?>> stores;
     private final Supplier<Optional<String>> failoverLoses;
+    private final Readiness readiness;
 
-    ProjectionsSection(List<EventStore<?>> stores, Supplier<Optional<String>> failoverLoses) {
+    ProjectionsSection(List<EventStore<?>> stores, Readiness readiness, Supplier<Optional<String>> failoverLoses) {
         this.stores = stores;
+        this.readiness = readiness;
         this.failoverLoses = failoverLoses;
     }
 
@@ -54,7 +57,16 @@ final class ProjectionsSection implements StatusSection {
         failoverLoses
                 .get()
                 .ifPresent(loss -> details.put("warning", "Events are at risk: a failover can lose " + loss));
-        boolean healthy = nearlyFull.isEmpty()
+        boolean heldBack = readiness.isReadyOrTimedOut()
+                && !readiness.isReady()
+                && statuses.stream().anyMatch(status -> status.rebuild() != null);
+        if (heldBack) {
+            details.put(
+                    "problem",
+                    "this node activates no new version until its runners return or publish ReadinessState.ACCEPTING_TRAFFIC");
+        }
+        boolean healthy = !heldBack
+                && nearlyFull.isEmpty()
                 && statuses.stream()
                         .allMatch(status -> status.problem() == null
                                 && status.active().parked().isEmpty());

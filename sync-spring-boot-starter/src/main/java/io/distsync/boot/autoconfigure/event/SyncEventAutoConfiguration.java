@@ -5,6 +5,7 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.Readiness;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventConsumer;
 import io.distsync.event.EventStore;
@@ -57,7 +58,11 @@ public final class SyncEventAutoConfiguration {
     @Bean
     @RegisterReflectionForBinding(ProjectionStatus.class)
     ProjectionsSection syncProjectionsSection(
-            List<EventStore<?>> stores, ActiveService active, SyncProperties properties, ApplicationContext context) {
+            List<EventStore<?>> stores,
+            ActiveService active,
+            SyncProperties properties,
+            Readiness readiness,
+            ApplicationContext context) {
         // A backend that was written for 0.2.0 may obey the settings of Redis without declaring the detail.
         boolean usesRedis = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader())
                 .usedSettings()
@@ -67,6 +72,7 @@ public final class SyncEventAutoConfiguration {
                 : null;
         return new ProjectionsSection(
                 stores,
+                readiness,
                 () -> Optional.ofNullable(active.service()
                         .status()
                         .backend()

@@ -3,6 +3,8 @@ package io.distsync.boot.autoconfigure.job;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.internal.method.JobCall;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -11,10 +13,12 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.aop.target.EmptyTargetSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
 
@@ -27,10 +31,11 @@ final class BodyInterceptor implements MethodInterceptor {
                     new AnnotationMatchingPointcut(null, SyncJob.List.class, true)),
             new BodyInterceptor());
 
-    /** Returns the proxies of a bean, outermost first. */
+    /** Returns the proxies of a bean that can be inspected and lead to a target, outermost first. */
     static List<Advised> proxiesOf(Object bean) {
         return Stream.iterate(bean, Advised.class::isInstance, AopProxyUtils::getSingletonTarget)
                 .map(Advised.class::cast)
+                .takeWhile(proxy -> !(proxy.getTargetSource() instanceof EmptyTargetSource))
                 .toList();
     }
 
@@ -46,6 +51,17 @@ final class BodyInterceptor implements MethodInterceptor {
         return innermost.indexOf(ADVISOR) >= 0;
     }
 
+    /** Prepares a proxy with the target and all advice of the given ones, followed by the interceptor. */
+    static ProxyFactory copyOf(List<Advised> proxies) {
+        ProxyFactory copy = new ProxyFactory(proxies.get(0).getProxiedInterfaces());
+        copy.setTargetSource(proxies.get(proxies.size() - 1).getTargetSource());
+        copy.setExposeProxy(proxies.stream().anyMatch(Advised::isExposeProxy));
+        proxies.forEach(proxy -> copy.addAdvisors(proxy.getAdvisors()));
+        copy.removeAdvisor(ADVISOR);
+        copy.addAdvisor(ADVISOR);
+        return copy;
+    }
+
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         return JobCall.intercept(invocation);
@@ -54,12 +70,21 @@ final class BodyInterceptor implements MethodInterceptor {
     /** Adds the interceptor before other threads use the proxy, and before the application's post-processors can hide it. */
     static final class PostProcessor implements BeanPostProcessor, Ordered {
 
+        private final Map<String, Object> proxies = new ConcurrentHashMap<>();
+
+        /** Returns the proxies that the bean had before later post-processors wrapped it. */
+        List<Advised> innerProxiesOf(String beanName) {
+            Object proxy = proxies.get(beanName);
+            return proxy == null ? List.of() : proxiesOf(proxy);
+        }
+
         @Override
         public Object postProcessAfterInitialization(Object bean, String beanName) {
             if (bean instanceof Advised
                     && !(bean instanceof AopInfrastructureBean)
                     && AopUtils.canApply(ADVISOR, AopProxyUtils.ultimateTargetClass(bean))) {
                 addTo(proxiesOf(bean));
+                proxies.put(beanName, bean);
             }
             return bean;
         }

@@ -56,6 +56,11 @@ final class BodyTransaction implements MethodInterceptor {
 
     private void onCommit() {
         uncommitted = false;
+        warnUnlessJoined();
+    }
+
+    /** Reports once for each job that its work has committed without the finish. */
+    void warnUnlessJoined() {
         if (run instanceof RunState state && !state.isJoined() && !state.isSkipped() && !warned.getAndSet(true)) {
             LogEvent.JOBS_AT_LEAST_ONCE
                     .on(log)

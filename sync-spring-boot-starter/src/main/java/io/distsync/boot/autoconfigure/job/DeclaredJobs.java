@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.job;
 import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.SyncLifecycleProperties;
 import io.distsync.boot.internal.TestClockCustomizer;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
@@ -152,7 +153,8 @@ final class DeclaredJobs implements DisposableBean {
     private JobTask taskOf(JobMethod method, JobAttributes attributes, Supplier<Optional<TaskScheduler>> scheduler) {
         boolean testClock = beans.getBeanNamesForType(TestClockCustomizer.class).length > 0;
         FormerLock lock = FormerLock.of(method, attributes, beans, testClock).orElse(null);
-        return new MethodTask(method, beans, jobs, scheduler, lock, testClock, new AtomicBoolean());
+        boolean keepAlive = beans.getBean(SyncLifecycleProperties.class).keepAlive();
+        return new MethodTask(method, beans, jobs, scheduler, keepAlive, lock, testClock, new AtomicBoolean());
     }
 
     private void schedule(Plan plan, @Nullable ShardGroup group, JobTask task) {

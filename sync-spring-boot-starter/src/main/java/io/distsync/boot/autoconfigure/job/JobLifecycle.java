@@ -2,9 +2,8 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
-import io.distsync.boot.internal.method.JobCall;
 import io.distsync.internal.concurrent.ShutdownDeadline;
-import io.distsync.job.JobStatus;
+import io.distsync.internal.recipe.CurrentRun;
 import io.distsync.job.SyncJobs;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +51,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
         if (!accepting) {
             return;
         }
-        if (readiness.isReady()) {
+        if (readiness.isReadyOrTimedOut()) {
             jobs.start();
         } else {
             jobs.startOnRequest();
@@ -60,8 +59,9 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
     }
 
     @Override
-    public boolean hasWork() {
-        return enabled && jobs.status().stream().anyMatch(JobStatus::local);
+    public CompletableFuture<?> whenDefined() {
+        // A mock of the jobs returns null.
+        return Objects.requireNonNullElseGet(enabled ? jobs.whenScheduled() : null, CompletableFuture::new);
     }
 
     @Override
@@ -71,7 +71,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
         }
         if (event instanceof ContextRefreshedEvent) {
             refreshed = true;
-            readiness.whenReady(this::admit);
+            readiness.whenReadyOrTimedOut(this::admit);
             if (running) {
                 start();
             }
@@ -91,7 +91,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
     public void stop(Runnable callback) {
         running = false;
         CompletableFuture<?> drained = drain();
-        if (JobCall.isActive()) { // A job that closes the application would wait for itself.
+        if (CurrentRun.get() != null) { // A job that closes the application would wait for itself.
             callback.run();
         } else {
             ShutdownDeadline.whenOver(drained, () -> true, callback);

@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -33,10 +34,11 @@ record JobMethod(String beanName, Class<?> beanType, Method method, InterceptedM
                     "has parameters that a job cannot supply.", "Declare no parameter, or one of the type JobRun.");
         }
         if (KotlinDetector.isSuspendingFunction(method)
-                && !ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", beanType.getClassLoader())) {
+                && !(KotlinDetector.isKotlinReflectPresent()
+                        && ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", beanType.getClassLoader()))) {
             throw described.invalid(
                     "is a suspending function, which Spring calls through Reactor.",
-                    "Add the dependency org.jetbrains.kotlinx:kotlinx-coroutines-reactor.");
+                    "Add the dependencies org.jetbrains.kotlin:kotlin-reflect and org.jetbrains.kotlinx:kotlinx-coroutines-reactor.");
         }
         if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
                 || AnnotatedElementUtils.hasAnnotation(method, Schedules.class)) {
@@ -79,5 +81,13 @@ record JobMethod(String beanName, Class<?> beanType, Method method, InterceptedM
     /** Returns whether the work of the method begins only with a subscription to its result. */
     boolean isReactive() {
         return KotlinDetector.isSuspendingFunction(method) || JobResult.isPublisher(method.getReturnType());
+    }
+
+    /** Returns whether the method or its class has Spring's or Jakarta's {@code @Transactional}. */
+    boolean isTransactional() {
+        return Stream.concat(
+                        annotations().stream(),
+                        MergedAnnotations.from(beanType, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream())
+                .anyMatch(annotation -> annotation.getType().getSimpleName().equals("Transactional"));
     }
 }

@@ -103,6 +103,7 @@ final class JobSchedulers implements SchedulingConfigurer, DisposableBean {
             return unique(SimpleAsyncTaskSchedulerBuilder.class).map(builder -> {
                 SimpleAsyncTaskScheduler scheduler = builder.build();
                 scheduler.setDaemon(true);
+                scheduler.setTaskTerminationTimeout(0); // The jobs have waited within the deadline.
                 own = scheduler;
                 return scheduler;
             });

@@ -1,11 +1,11 @@
 package io.distsync.boot.autoconfigure.job;
 
-import io.distsync.boot.SyncLocked;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -19,7 +19,6 @@ import org.springframework.util.ClassUtils;
 record JobTarget(Object bean, boolean observed) {
 
     private static final String SHEDLOCK = "net.javacrumbs.shedlock.";
-    private static final String TRANSACTIONS = "org.springframework.transaction.";
 
     /** Verifies a singleton before its first attempt. The scope of a scoped proxy may not be active yet. */
     static void check(JobMethod job, ConfigurableListableBeanFactory beans) {
@@ -32,42 +31,58 @@ record JobTarget(Object bean, boolean observed) {
     static JobTarget of(JobMethod job, ConfigurableListableBeanFactory beans) {
         Object bean = beans.getBean(job.beanName());
         Object instance = bean instanceof ScopedObject scoped ? scoped.getTargetObject() : bean;
-        boolean isStatic = Modifier.isStatic(job.method().getModifiers());
-        if (!isStatic && !offers(instance, job.method())) {
+        Method method = job.method();
+        if (Modifier.isStatic(method.getModifiers())) {
+            checkShedLock(job, beans, List.of());
+            return new JobTarget(instance, false);
+        }
+        List<Advised> visible = BodyInterceptor.proxiesOf(instance);
+        List<Advised> proxies = visible.isEmpty()
+                ? beans.getBean(BodyInterceptor.PostProcessor.class).innerProxiesOf(job.beanName())
+                : visible;
+        checkShedLock(job, beans, proxies);
+        boolean observed = AopUtils.isAopProxy(instance) && BodyInterceptor.addTo(proxies);
+        if (offers(instance, method) && (observed || visible.isEmpty())) {
+            return new JobTarget(offers(bean, method) ? bean : instance, observed);
+        }
+        return new JobTarget(ownProxy(job, instance, visible), true);
+    }
+
+    /** Stands in for proxies that are frozen or hide the method. Only the job sees the result, so the bean stays as it is. */
+    private static Object ownProxy(JobMethod job, Object bean, List<Advised> proxies) {
+        boolean byInterface = AopUtils.isJdkDynamicProxy(bean) && offers(bean, job.method());
+        boolean bySubclass =
+                isOverridable(job.method()) && !Modifier.isFinal(job.beanType().getModifiers());
+        if (proxies.isEmpty() || !(byInterface || bySubclass)) {
             throw job.described()
                     .invalid(
                             "cannot be intercepted by the bean's proxy.",
                             "Remove the private or final modifier, or declare the method in a proxied interface.");
         }
-        List<Advised> proxies = isStatic ? List.of() : BodyInterceptor.proxiesOf(instance);
-        boolean observed = BodyInterceptor.addTo(proxies);
-        if (!observed
-                && (hasAdvisor(proxies, TRANSACTIONS)
-                        || hasAdvisor(proxies, SHEDLOCK)
-                        || (!proxies.isEmpty() && job.annotations().isPresent(SyncLocked.class)))) {
-            throw job.described()
-                    .invalid(
-                            "belongs to a proxy that hides whether the method has run.",
-                            "Move the method to an ordinary bean, which can call this one.");
-        }
-        // An object that was registered as a singleton, such as a mock, receives no advice.
-        if (job.annotations().isPresent(FormerLock.SCHEDULER_LOCK) && beans.containsBeanDefinition(job.beanName())) {
-            checkShedLock(job, proxies);
-        }
-        return new JobTarget(!isStatic && offers(bean, job.method()) ? bean : instance, observed);
+        ProxyFactory copy = BodyInterceptor.copyOf(proxies);
+        copy.setProxyTargetClass(!byInterface);
+        return copy.getProxy(job.beanType().getClassLoader());
     }
 
-    /** A private or final method would run on the proxy itself, whose fields are empty. */
     private static boolean offers(Object bean, Method method) {
         if (AopUtils.isJdkDynamicProxy(bean)) {
             return Stream.of(bean.getClass().getInterfaces())
                     .anyMatch(type -> ClassUtils.hasMethod(type, method.getName(), method.getParameterTypes()));
         }
-        return !AopUtils.isAopProxy(bean) || (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) == 0;
+        return !AopUtils.isAopProxy(bean) || isOverridable(method);
     }
 
-    private static void checkShedLock(JobMethod job, List<Advised> proxies) {
-        if (!hasAdvisor(proxies, SHEDLOCK)) {
+    /** A private or final method would run on the proxy itself, whose fields are empty. */
+    private static boolean isOverridable(Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) == 0;
+    }
+
+    private static void checkShedLock(JobMethod job, ConfigurableListableBeanFactory beans, List<Advised> proxies) {
+        // An object that was registered as a singleton, such as a mock, receives no advice.
+        if (!job.annotations().isPresent(FormerLock.SCHEDULER_LOCK) || !beans.containsBeanDefinition(job.beanName())) {
+            return;
+        }
+        if (!hasShedLock(proxies)) {
             throw job.described()
                     .invalid(
                             "has @SchedulerLock, but ShedLock does not intercept it, so old nodes would not be excluded.",
@@ -81,9 +96,9 @@ record JobTarget(Object bean, boolean observed) {
         }
     }
 
-    private static boolean hasAdvisor(List<Advised> proxies, String packages) {
+    private static boolean hasShedLock(List<Advised> proxies) {
         return proxies.stream()
                 .flatMap(proxy -> Stream.of(proxy.getAdvisors()))
-                .anyMatch(advisor -> advisor.getClass().getName().startsWith(packages));
+                .anyMatch(advisor -> advisor.getClass().getName().startsWith(SHEDLOCK));
     }
 }

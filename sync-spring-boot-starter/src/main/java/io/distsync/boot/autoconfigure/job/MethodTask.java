@@ -27,6 +27,7 @@ record MethodTask(
         ConfigurableListableBeanFactory beans,
         SyncJobs jobs,
         Supplier<Optional<TaskScheduler>> scheduler,
+        boolean keepAlive,
         @Nullable FormerLock lock,
         boolean testClock,
         AtomicBoolean warnedOfRepeats)
@@ -43,7 +44,7 @@ record MethodTask(
         if (decorating == null) {
             attempt(run);
         } else {
-            new SchedulerCall(this::attempt, run, observation()).runWith(decorating);
+            new SchedulerCall(this::attempt, run, observation(), keepAlive).runWith(decorating);
         }
     }
 
@@ -76,6 +77,9 @@ record MethodTask(
             if (lock == null || call.hasEntered()) {
                 throw e;
             }
+        }
+        if (!target.observed() && method.isTransactional()) {
+            transaction.warnUnlessJoined();
         }
         if (transaction.isUncommitted() && !(run instanceof RunState state && state.isSkipped())) {
             throw new IllegalStateException(

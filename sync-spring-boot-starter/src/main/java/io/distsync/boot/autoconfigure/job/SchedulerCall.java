@@ -1,11 +1,13 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.internal.recipe.CurrentRun;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
 import io.distsync.job.JobTask;
 import io.micrometer.observation.Observation;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.CustomizableThreadCreator;
 import org.springframework.util.ReflectionUtils;
 
 /** One attempt inside the task decorator and the error handler of a scheduler. */
@@ -37,20 +40,26 @@ final class SchedulerCall {
     private final JobTask task;
     private final JobRun run;
     private final @Nullable Observation observation;
+    private final boolean keepAlive;
     private final Thread owner = Thread.currentThread();
     private final FutureTask<?> interruptible = new FutureTask<>(this::work, true);
     private final AtomicBoolean taken = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable Throwable failure;
 
-    SchedulerCall(JobTask task, JobRun run, @Nullable Observation observation) {
+    SchedulerCall(JobTask task, JobRun run, @Nullable Observation observation, boolean keepAlive) {
         this.task = task;
         this.run = run;
         this.observation = observation;
+        this.keepAlive = keepAlive;
     }
 
     /** Returns when the task has ended, and throws its exception even if the error handler has suppressed it. */
     void runWith(TaskScheduler scheduler) throws Exception {
+        if (scheduler.getClock() == null) { // A mock of the scheduler returns null.
+            task.run(run);
+            return;
+        }
         RejectedExecutionException rejection = null;
         try {
             submit(scheduler);
@@ -59,21 +68,20 @@ final class SchedulerCall {
         }
         awaitEnd(rejection);
         if (failure != null) {
+            if (run instanceof RunState state) {
+                state.markFailureHandled();
+            }
             ReflectionUtils.rethrowException(failure);
         }
     }
 
     private void submit(TaskScheduler scheduler) {
         Clock clock = scheduler.getClock();
-        if (clock == null) { // A mock of the scheduler returns null.
-            runOnce();
-            return;
-        }
-        ScheduledFuture<?> future =
-                scheduler.schedule(this::runForScheduler, clock.instant().plus(HEAD_START));
+
+        ScheduledFuture<?> future = schedule(scheduler, clock.instant().plus(HEAD_START));
         if (!(future instanceof Runnable decorated)) {
             future.cancel(false);
-            var unused = scheduler.schedule(this::runForScheduler, clock.instant());
+            var unused = schedule(scheduler, clock.instant());
         } else if (!(scheduler instanceof ThreadPoolTaskScheduler pool
                         && pool.getScheduledExecutor() instanceof ThreadPoolExecutor executor)
                 || executor.remove(decorated)) {
@@ -81,8 +89,29 @@ final class SchedulerCall {
         }
     }
 
+    /** A scheduler starts its threads on demand. One that only a job has caused must not overrule {@code keep-alive=false}. */
+    private ScheduledFuture<?> schedule(TaskScheduler scheduler, Instant time) {
+        if (keepAlive || !(scheduler instanceof CustomizableThreadCreator threads)) {
+            return scheduler.schedule(this::runForScheduler, time);
+        }
+        synchronized (SchedulerCall.class) {
+            boolean daemon = threads.isDaemon();
+            threads.setDaemon(true);
+            try {
+                return scheduler.schedule(this::runForScheduler, time);
+            } finally {
+                threads.setDaemon(daemon);
+            }
+        }
+    }
+
+    /** The interrupt of a shutdown hands the run over, and is no error. */
+    private boolean isForErrorHandler(Throwable thrown) {
+        return !(thrown instanceof InterruptedException && run instanceof RunState state && state.isDraining());
+    }
+
     private void runForScheduler() {
-        if (runOnce() && failure != null) {
+        if (runOnce() && failure != null && isForErrorHandler(failure)) {
             ReflectionUtils.rethrowRuntimeException(failure);
         }
     }
@@ -97,14 +126,22 @@ final class SchedulerCall {
     }
 
     private void work() {
+        boolean moved = !Thread.currentThread().equals(owner);
+        if (moved && run instanceof RunState state) {
+            CurrentRun.set(state);
+        }
         try {
-            if (observation == null || Thread.currentThread().equals(owner)) {
+            if (observation == null || !moved) {
                 task.run(run);
             } else {
                 observation.<Exception>scopedChecked(() -> task.run(run));
             }
         } catch (Throwable e) {
             failure = e;
+        } finally {
+            if (moved) {
+                CurrentRun.clear();
+            }
         }
     }
 

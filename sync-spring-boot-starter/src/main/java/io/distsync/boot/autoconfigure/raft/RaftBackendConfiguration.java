@@ -4,7 +4,10 @@ import io.distsync.backend.raft.RaftStartupException;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.RaftConfigurationException;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.time.TimeSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -14,6 +17,8 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** Starts the Raft member, and explains a failed start in terms of properties. */
 @EnableConfigurationProperties(SyncRaftProperties.class)
@@ -36,7 +41,25 @@ class RaftBackendConfiguration {
             builder.tls(ssl::keyManager, ssl::trustManager);
         }
         logging.ifUnique(RaftBackendConfiguration::limitRatisLogging);
-        return start(builder);
+        return startAsDaemon(builder);
+    }
+
+    /** A member serves the others, even if its application has no work of its own. */
+    @Bean
+    @Lazy(false)
+    BackgroundWork syncRaftMembership() {
+        return new Membership();
+    }
+
+    /** The threads of Ratis inherit the status of their creator, and only {@code sync.lifecycle.keep-alive} should keep the JVM alive. */
+    private static RaftSyncBackend startAsDaemon(RaftSyncBackend.Builder builder) {
+        SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("distsync-raft-start-");
+        threads.setDaemon(true);
+        try {
+            return CompletableFuture.supplyAsync(() -> start(builder), threads).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     private static RaftSyncBackend.Builder builder(SyncProperties sync, SyncRaftProperties raft) {
@@ -105,6 +128,19 @@ class RaftBackendConfiguration {
         LoggerConfiguration logger = logging.getLoggerConfiguration(RATIS_LOGGER);
         if (logger == null || logger.getConfiguredLevel() == null) {
             logging.setLogLevel(RATIS_LOGGER, LogLevel.ERROR);
+        }
+    }
+
+    private static final class Membership implements BackgroundWork {
+
+        @Override
+        public CompletableFuture<?> whenDefined() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public boolean awaitsReadiness() {
+            return false;
         }
     }
 }

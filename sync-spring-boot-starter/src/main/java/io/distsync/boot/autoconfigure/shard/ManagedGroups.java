@@ -163,8 +163,15 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
     }
 
     @Override
-    public boolean hasWork() {
-        return properties.groups().values().stream().anyMatch(group -> group.listener() != null);
+    public CompletableFuture<?> whenDefined() {
+        return properties.groups().values().stream().anyMatch(group -> group.listener() != null)
+                ? CompletableFuture.completedFuture(null)
+                : new CompletableFuture<>();
+    }
+
+    @Override
+    public boolean awaitsReadiness() {
+        return false;
     }
 
     @Override

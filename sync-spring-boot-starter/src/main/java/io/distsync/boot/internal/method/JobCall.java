@@ -46,11 +46,6 @@ public final class JobCall {
         this.testClock = testClock;
     }
 
-    /** Returns whether the current thread runs the method of a job. */
-    public static boolean isActive() {
-        return CURRENT.get() != null;
-    }
-
     /** Returns whether the current thread runs the advice of a job that follows the clock of a test. */
     public static boolean isInAdviceUnderTestClock() {
         JobCall call = CURRENT.get();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.boot.test.SyncTestStore;
 import io.distsync.election.SyncElections;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -198,36 +200,46 @@ class EventHandlerBeanTest {
     }
 
     @Test
+    @DisplayName("Y2: a new version switches when the application is ready, and not after the timeout")
     void newVersionOfProjectionSwitchesWhenTheApplicationAcceptsTraffic() {
-        runner.withBean("springApplicationArguments", Object.class).run(context -> {
-            Numbers numbers = context.getBean(Numbers.class);
-            SyncElections elections = context.getBean(SyncElections.class);
-            MapReadModel<String, String> last = MapReadModel.of(
-                    context.getBean(SyncService.class),
-                    "last",
-                    String.class,
-                    event -> Set.of("a"),
-                    (key, row, event) -> event.data());
-            try (Projection old = numbers.store.projection("last", last).start(elections)) {
-                assertThat(old.whenProcessed(numbers.append("3"))).succeedsWithin(Duration.ofSeconds(30));
-            }
-            Projection next = numbers.store
-                    .projection("last", last, ProjectionOptions.defaults().withVersion(2))
-                    .start(elections);
-            for (String text : List.of("4", "5")) {
-                Version end = numbers.append(text);
-                eventually()
-                        .until(
-                                next::status,
-                                status -> status.rebuild() != null
-                                        && status.rebuild().checkpoint().equals(end));
-            }
-            assertThat(last.get("a")).contains("3");
+        runner.withBean("springApplicationArguments", Object.class)
+                .withPropertyValues("sync.lifecycle.readiness-timeout=0s")
+                .run(context -> {
+                    eventually().until(context.getBean(Readiness.class)::isReadyOrTimedOut);
+                    Numbers numbers = context.getBean(Numbers.class);
+                    SyncElections elections = context.getBean(SyncElections.class);
+                    MapReadModel<String, String> last = MapReadModel.of(
+                            context.getBean(SyncService.class),
+                            "last",
+                            String.class,
+                            event -> Set.of("a"),
+                            (key, row, event) -> event.data());
+                    try (Projection old = numbers.store.projection("last", last).start(elections)) {
+                        assertThat(old.whenProcessed(numbers.append("3"))).succeedsWithin(Duration.ofSeconds(30));
+                    }
+                    Projection next = numbers.store
+                            .projection(
+                                    "last", last, ProjectionOptions.defaults().withVersion(2))
+                            .start(elections);
+                    for (String text : List.of("4", "5")) {
+                        Version end = numbers.append(text);
+                        eventually()
+                                .until(
+                                        next::status,
+                                        status -> status.rebuild() != null
+                                                && status.rebuild().checkpoint().equals(end));
+                    }
+                    assertThat(last.get("a")).contains("3");
+                    assertThat(context.getBean(ProjectionsSection.class)
+                                    .health()
+                                    .toString())
+                            .contains("DEGRADED", "ACCEPTING_TRAFFIC");
 
-            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(
+                            context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
 
-            eventually().untilAsserted(() -> assertThat(last.get("a")).contains("5"));
-        });
+                    eventually().untilAsserted(() -> assertThat(last.get("a")).contains("5"));
+                });
     }
 
     private static ConditionFactory eventually() {

@@ -14,16 +14,12 @@ import java.time.Instant;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
-import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 class InvalidJobTest {
 
@@ -145,19 +141,6 @@ class InvalidJobTest {
         jobs.whenIdle().join();
 
         assertThat(jobs.status().get(0).nextDue()).isEqualTo("2030-01-01T" + midnightInUtc + ":00Z");
-    }
-
-    @Test
-    void frozenProxyWithTransactionsIsRefused() {
-        ProxyFactory factory = new ProxyFactory(new Configured());
-        var transactions = new BeanFactoryTransactionAttributeSourceAdvisor();
-        transactions.setAdvice(new TransactionInterceptor());
-        factory.addAdvisor(transactions);
-        factory.setFrozen(true);
-
-        assertThatThrownBy(() -> applications.start(
-                        it -> it.registerBean(Configured.class, () -> (Configured) factory.getProxy()), "rate=1s"))
-                .hasMessageContainingAll("Configured.run()", "hides whether the method has run");
     }
 
     @ParameterizedTest

@@ -27,14 +27,18 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.CustomizableThreadCreator;
 import reactor.core.publisher.Mono;
 
 /** Work that continues on other threads, or does not end. */
@@ -186,5 +190,60 @@ class JobWorkTest {
         work.completeExceptionally(new IOException("no mail"));
 
         assertThat(history(context)).extracting(JobRecord::detail).containsExactly("java.io.IOException: no mail");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Object.class, ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
+    void jobThatClosesTheApplicationDoesNotWaitForItself(Class<?> scheduler) {
+        var context = applications.start(
+                it -> {
+                    it.register(scheduler);
+                    it.registerBean(
+                            Job.class,
+                            () -> new Job(() -> {
+                                entered.await();
+                                it.close();
+                                return work.complete(null);
+                            }));
+                },
+                "spring.lifecycle.timeout-per-shutdown-phase=3m");
+
+        jobs(context).trigger("job");
+        entered.countDown();
+
+        assertThat(work).succeedsWithin(OtherNode.TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Object.class, ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
+    @ExtendWith(OutputCaptureExtension.class)
+    void stackTraceOfAFailureIsLoggedOnce(Class<?> scheduler, CapturedOutput output) throws Exception {
+        var context = startRun(scheduler, () -> {
+            throw new IllegalStateException("no mail", new IOException("the cause"));
+        });
+
+        assertThat(outcomes(context)).containsExactly(JobOutcome.FAILED);
+        await().untilAsserted(() -> assertThat(output).containsOnlyOnce("IOException: the cause"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
+    void runLeavesNoThreadOfTheSchedulerThatOverrulesKeepAlive(Class<?> scheduler) {
+        var context = applications.start(
+                it -> {
+                    it.register(scheduler);
+                    it.registerBean(Job.class, () -> new Job(() -> "done"));
+                },
+                "sync.lifecycle.keep-alive=false");
+        CustomizableThreadCreator threads = context.getBean(CustomizableThreadCreator.class);
+        threads.setThreadNamePrefix("idle-scheduler-");
+
+        trigger(context);
+
+        await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> thread.getName().startsWith("idle-scheduler-"))
+                .isNotEmpty()
+                .allMatch(Thread::isDaemon));
+        assertThat(threads.isDaemon()).isFalse();
     }
 }
