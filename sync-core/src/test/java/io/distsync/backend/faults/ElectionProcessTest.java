@@ -202,6 +202,7 @@ class ElectionProcessTest {
     // --- checks ------------------------------------------------------------------------------------------------------
 
     private void checkGuarantees() {
+        eventually().until(() -> processes.count("WROTE") > 0);
         processes.killAll();
         log.info(
                 "{} terms, {}, longest hand-off after a pause or a kill {} ms",

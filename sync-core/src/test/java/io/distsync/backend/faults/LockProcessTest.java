@@ -64,6 +64,7 @@ class LockProcessTest {
         for (int i = 0; i < PROCESSES; i++) {
             launch();
         }
+        await("the start of the first JVM").atMost(TIMEOUT.multipliedBy(4)).until(() -> !reports.isEmpty());
         long longestHandOffNanos = 0;
         for (int i = 0; i < faults; i++) {
             Report holder = awaitHolderAfter(reports.size());
