@@ -16,6 +16,7 @@ import io.lettuce.core.cluster.SlotHash;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +28,9 @@ final class EpochFloors {
 
     /** The number of scripts in flight. Commits wait behind them on the same connection. */
     private static final int BATCH = 128;
+
+    /** A request for a floor is tiny, and all 16,384 slots must fit into one timeout even on a distant server. */
+    private static final int SLOTS_PER_BATCH = 1_024;
 
     private final Topology topology;
     private final Names names;
@@ -52,17 +56,34 @@ final class EpochFloors {
 
     /** Returns the lowest epoch above the floors of all slots, or 0 if no slot has a floor. */
     CompletionStage<Long> readHighest() {
-        return readSlots(0, 0)
+        return slotsToRead()
+                .thenCompose(slots -> readSlots(slots, 0))
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(Failures.ofQuery("the read of the epoch floor", failure)));
     }
 
-    private CompletionStage<Long> readSlots(int from, long highest) {
-        int to = endOfBatch(from);
-        return from >= to
+    /** A raise begins with slot 0. Only a sweep sets any higher floor, and it visits only the listed slots. */
+    private CompletionStage<List<Integer>> slotsToRead() {
+        if (!names.isCluster()) {
+            return completedFuture(List.of(0));
+        }
+        return topology.on(names.slotOfSlotList(), server -> server.call(commands -> commands.smembers(names.slots())))
+                .thenApply(members -> members.stream()
+                        .map(member -> new String(member, US_ASCII))
+                        .collect(Collectors.toSet()))
+                .thenApply(listed -> IntStream.range(0, SlotHash.SLOT_COUNT)
+                        .filter(slot -> slot == 0 || listed.contains(Integer.toString(slot)))
+                        .boxed()
+                        .toList());
+    }
+
+    private CompletionStage<Long> readSlots(List<Integer> slots, long highest) {
+        int to = Math.min(SLOTS_PER_BATCH, slots.size());
+        return to == 0
                 ? completedFuture(highest)
-                : Stages.all(IntStream.range(from, to).boxed().toList(), this::readSlot)
-                        .thenCompose(epochs -> readSlots(to, epochs.stream().reduce(highest, Math::max)));
+                : Stages.all(slots.subList(0, to), this::readSlot)
+                        .thenCompose(epochs -> readSlots(
+                                slots.subList(to, slots.size()), epochs.stream().reduce(highest, Math::max)));
     }
 
     /** Ignores a malformed floor, as the scripts do. */
@@ -73,7 +94,7 @@ final class EpochFloors {
     }
 
     private int endOfBatch(int from) {
-        return Math.min(from + BATCH, names.isCluster() ? SlotHash.SLOT_COUNT : 1);
+        return Math.min(from + SLOTS_PER_BATCH, names.isCluster() ? SlotHash.SLOT_COUNT : 1);
     }
 
     private CompletionStage<Void> raiseSlots(int from, long floor) {

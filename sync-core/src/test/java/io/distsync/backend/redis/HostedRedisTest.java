@@ -115,6 +115,30 @@ class HostedRedisTest extends RedisTestCase {
     }
 
     @Test
+    @FullBuildTest
+    void epochFloorIsReadFromTheSweptSlotsOnly() throws IOException {
+        HostedRedis service = HostedRedis.ELASTICACHE_SERVERLESS;
+        SyncBackend backend = own(service.configure(imitate(service).get())
+                .heartbeat(Duration.ofSeconds(3))
+                .build());
+        StoreAdmin admin = backend.admin().orElseThrow();
+        SyncService node = own(SyncService.builder(backend).timeout(BOUND).build());
+        long dropped = node.send(Topic.of("t", String.class).withIdleExpiry(Duration.ofSeconds(1)), "a")
+                .version()
+                .epoch();
+
+        await().atMost(BOUND)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> answer(admin.readEpochFloor()) > dropped);
+        shards.forEach(shard -> assertThat(shard.call("INFO", "commandstats"))
+                .asString()
+                .doesNotContainPattern("cmdstat_get:calls=\\d{4}"));
+
+        assertThat(admin.raiseEpoch(2 * dropped)).succeedsWithin(BOUND);
+        assertThat(answer(admin.readEpochFloor())).isEqualTo(2 * dropped);
+    }
+
+    @Test
     void refusedScriptIsReportedWithTheReasonOfTheServer() throws IOException {
         HostedRedis service = HostedRedis.ALIBABA_PROXY;
         assertRejected(service.configure(imitate(service).get()), "ERR bad lua script for redis cluster");
