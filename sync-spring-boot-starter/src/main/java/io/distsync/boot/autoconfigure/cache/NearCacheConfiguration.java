@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.admin.ResourceKind;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.boot.internal.redis.SeparateCacheStore;
 import io.distsync.cache.SyncCache;
@@ -35,8 +36,10 @@ class NearCacheConfiguration {
     @Bean
     @ConditionalOnMissingBean(value = SyncCaches.class, name = "syncTestBackend")
     SeparateCacheStore syncSeparateCacheStore(SyncCacheProperties properties, ConfigurableBeanFactory beans) {
-        return new SeparateCacheStore(
-                properties.redis().url(), properties.redis().connectionFactory(), beans);
+        SyncCacheProperties.Redis redis = properties.redis();
+        SyncRedisProxyProperties proxy =
+                new SyncRedisProxyProperties(redis.sharded(), redis.allowUndetectedFailovers());
+        return new SeparateCacheStore(redis.url(), redis.connectionFactory(), proxy, beans);
     }
 
     @Bean

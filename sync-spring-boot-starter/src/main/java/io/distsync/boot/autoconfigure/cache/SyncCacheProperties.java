@@ -55,8 +55,33 @@ public record SyncCacheProperties(
      *
      * @param url URL of a separate Redis for the caches, with the scheme redis, rediss or redis-sentinel.
      * @param connectionFactory Name of a LettuceConnectionFactory bean for a separate Redis, instead of the URL.
+     * @param sharded Whether the one address of the separate Redis leads to several shards. Requires
+     *     sync.cache.redis.allow-undetected-failovers.
+     * @param allowUndetectedFailovers Whether to accept a separate Redis that hides its restarts and failovers. If it loses
+     *     writes, an evicted entry can then return.
      */
-    public record Redis(@Nullable String url, @Nullable String connectionFactory) {
+    public record Redis(
+            @Nullable String url,
+            @Nullable String connectionFactory,
+            @DefaultValue("false") boolean sharded,
+            @DefaultValue("false") boolean allowUndetectedFailovers) {
+
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
+        @ConstructorBinding
+        public Redis {
+            if (sharded && !allowUndetectedFailovers) {
+                throw new InvalidSyncPropertyException(
+                        "sync.cache.redis.allow-undetected-failovers",
+                        "false",
+                        "must be true with sync.cache.redis.sharded (one address hides the failovers of its shards;"
+                                + " if a shard loses writes, an evicted entry can return)");
+            }
+        }
+
+        /** Creates the settings for a Redis without a proxy. */
+        public Redis(@Nullable String url, @Nullable String connectionFactory) {
+            this(url, connectionFactory, false, false);
+        }
 
         /** Omits the URL, which may contain a password. */
         @Override

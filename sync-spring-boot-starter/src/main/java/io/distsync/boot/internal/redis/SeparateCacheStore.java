@@ -29,15 +29,19 @@ public final class SeparateCacheStore implements AutoCloseable {
     private final @Nullable DerivedRedisClient client;
 
     /** Creates the client without connecting. At most one of the URL and the bean name may have text. */
-    public SeparateCacheStore(@Nullable String url, @Nullable String factoryName, ConfigurableBeanFactory beans) {
+    public SeparateCacheStore(
+            @Nullable String url,
+            @Nullable String factoryName,
+            SyncRedisProxyProperties proxy,
+            ConfigurableBeanFactory beans) {
         if (factoryName != null && !factoryName.isBlank()) {
             if (StringUtils.hasText(url)) {
                 throw new InvalidSyncPropertyException(
                         URL_PROPERTY, HIDDEN, "must be empty if " + FACTORY_PROPERTY + " is set");
             }
-            client = ofFactory(factoryName, beans).with(proxySettings(beans));
+            client = ofFactory(factoryName, beans).with(proxy);
         } else {
-            client = url == null || url.isBlank() ? null : ofUrl(url, beans).with(proxySettings(beans));
+            client = url == null || url.isBlank() ? null : ofUrl(url, beans).with(proxy);
         }
     }
 
@@ -51,14 +55,6 @@ public final class SeparateCacheStore implements AutoCloseable {
         if (client != null) {
             client.close();
         }
-    }
-
-    /** Omits {@code sync.redis.sharded}, which describes the Redis of the state. */
-    private static SyncRedisProxyProperties proxySettings(ConfigurableBeanFactory beans) {
-        return new SyncRedisProxyProperties(
-                false,
-                beans.getBeanProvider(SyncRedisProxyProperties.class).stream()
-                        .anyMatch(SyncRedisProxyProperties::allowUndetectedFailovers));
     }
 
     private static DerivedRedisClient ofFactory(String name, ConfigurableBeanFactory beans) {

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -8,6 +9,7 @@ import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.cache.CacheMode;
 import io.distsync.codec.Codec;
+import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,6 +17,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -78,6 +81,35 @@ class SeparateRedisTest {
                         separate.start();
                         awaitMode(context, CacheMode.NORMAL, Status.UP);
                     });
+        }
+    }
+
+    @Test
+    void shardedAddressServesTheCachesOnceTheLossIsAccepted() {
+        try (RedisCluster cluster = RedisCluster.start(1, RedisServer.Durability.NONE)) {
+            assumeTrue(cluster.hasShardedChannels());
+            RedisServer shard = cluster.masters().get(0);
+            ApplicationContextRunner runner = new ApplicationContextRunner()
+                    .withConfiguration(
+                            AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
+                    .withUserConfiguration(CachingNodes.Caching.class)
+                    .withPropertyValues(
+                            "sync.mode=local",
+                            "sync.cache.enabled=true",
+                            "sync.cache.redis.url=" + shard.uri(),
+                            "sync.cache.redis.sharded=true");
+
+            runner.run(context -> assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContaining("sync.cache.redis.allow-undetected-failovers"));
+            runner.withPropertyValues("sync.cache.redis.allow-undetected-failovers=true")
+                    .run(context -> CachingNodes.eventually(() -> {
+                        context.getBean(SyncCacheManager.class)
+                                .getCache("prices")
+                                .put("tea", 1);
+                        assertThat((List<?>) shard.call("KEYS", "*tea*")).isNotEmpty();
+                    }));
         }
     }
 

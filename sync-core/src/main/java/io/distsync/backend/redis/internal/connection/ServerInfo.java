@@ -137,7 +137,8 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
         if (replicationId().isEmpty()) {
             throw new RejectedException("its INFO has no master_replid, so a restart or failover could go unnoticed."
                     + " If it loses writes, a lock can then end early and a fencing token can repeat; to accept this, set"
-                    + " sync.redis.allow-undetected-failovers=true, or call allowUndetectedFailovers() on the builder");
+                    + " sync.redis.allow-undetected-failovers=true, or call allowUndetectedFailovers() on the builder"
+                    + ShardingCheck.FOR_CACHES);
         }
         ServerCondition.requireNone(this);
     }

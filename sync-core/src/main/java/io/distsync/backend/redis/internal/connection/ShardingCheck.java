@@ -24,6 +24,8 @@ final class ShardingCheck {
     private static final String USE_CLUSTER = "use RedisSyncBackend.builder(RedisClusterClient, RedisURI), or"
             + " spring.data.redis.cluster.nodes with Spring Boot";
 
+    static final String FOR_CACHES = ". A separate Redis for caches has this setting below sync.cache.redis";
+
     private ShardingCheck() {}
 
     static CompletionStage<?> run(RedisAsyncCommands<byte[], byte[]> commands, String prefix, Sharding expected) {
@@ -35,18 +37,18 @@ final class ShardingCheck {
             case NONE ->
                 isSharded(commands, keys)
                         .exceptionally(undecided -> false)
-                        .thenAccept(
-                                sharded -> rejectIf(
-                                        sharded,
-                                        "the keys of a script must share a slot. For a node of a Redis Cluster, "
-                                                + USE_CLUSTER
-                                                + ". For one address in front of all shards, set sync.redis.sharded=true, or call sharded() on the builder"));
+                        .thenAccept(sharded -> rejectIf(
+                                sharded,
+                                "the keys of a script must share a slot. For a node of a Redis Cluster, "
+                                        + USE_CLUSTER
+                                        + ". For one address in front of all shards, set sync.redis.sharded=true, or call sharded() on the builder"
+                                        + FOR_CACHES));
             case PROXY ->
                 isSharded(commands, keys)
-                        .thenAccept(
-                                sharded -> rejectIf(
-                                        !sharded,
-                                        "the server is not sharded, so other nodes could use it with other keys; remove sync.redis.sharded, or sharded() from the builder"))
+                        .thenAccept(sharded -> rejectIf(
+                                !sharded,
+                                "the server is not sharded, so other nodes could use it with other keys; remove sync.redis.sharded, or sharded() from the builder"
+                                        + FOR_CACHES))
                         .thenCompose(
                                 passed -> Stages.all(List.of(keys), key -> failsWith(Failures::isMoved, commands, key)))
                         .thenAccept(moved -> rejectIf(
