@@ -18,6 +18,8 @@ enum KafkaLogEvent implements DocumentedLogEvent {
     BROADCAST_HANDOVER_FAILED(
             "sync.broadcast.handover_failed", Level.ERROR, "a bug in the library; the commit stays in the outbox"),
     BROADCAST_FAILED("sync.broadcast.failed", Level.WARN, "the commit stays in the outbox"),
+    BROADCAST_TOO_LARGE(
+            "sync.broadcast.too_large", Level.WARN, "Kafka has refused a record for an hour, so its consumers miss it"),
     BROADCAST_READ_FAILED("sync.broadcast.read_failed", Level.WARN, "changes are read from Redis meanwhile"),
     BROADCAST_READ_MOVED(
             "sync.broadcast.read_moved", Level.INFO, "records were deleted or truncated before they were read"),

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ final class Publisher {
     private final CurrentProducer producer;
     private final KafkaTopics kafkaTopics;
     private final Outbox outbox;
+    private final OversizedCommits oversized;
     private final Scheduler scheduler;
     private final Map<String, CompletableFuture<Void>> lookUps = new ConcurrentHashMap<>();
     private final Map<Id, PendingCommit> inFlight = new ConcurrentHashMap<>();
@@ -55,7 +57,7 @@ final class Publisher {
     private volatile @Nullable String problem;
     private volatile boolean closed;
 
-    private record Id(String topic, Version last) {}
+    record Id(String topic, Version last) {}
 
     Publisher(
             Producer<byte[], byte[]> first,
@@ -70,6 +72,7 @@ final class Publisher {
                 () -> List.copyOf(lookUps.keySet()).forEach(this::lookUpAgain));
         this.kafkaTopics = kafkaTopics;
         this.outbox = outbox;
+        this.oversized = new OversizedCommits(scheduler);
         this.scheduler = scheduler;
     }
 
@@ -81,6 +84,7 @@ final class Publisher {
         private final AtomicInteger missing;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private volatile @Nullable Throwable failure;
+        private volatile @Nullable Throwable tooLarge;
         private volatile boolean handedOver;
 
         PendingCommit(Id id, int records) {
@@ -90,7 +94,9 @@ final class Publisher {
 
         @Override
         public void onCompletion(@Nullable RecordMetadata metadata, @Nullable Exception exception) {
-            if (exception != null) {
+            if (exception instanceof RecordTooLargeException) {
+                tooLarge = exception; // The other records are still sent.
+            } else if (exception != null) {
                 failure = exception;
             }
             completed(1);
@@ -101,11 +107,20 @@ final class Publisher {
                 return;
             }
             inFlight.remove(id, this); // A failed producer can report one record twice.
-            Throwable cause = failure;
+            Throwable cause = failure == null ? tooLarge : failure;
             if (cause == null) {
                 problem = null;
                 producer.succeeded();
                 outbox.confirm(id.topic(), id.last());
+            } else if (failure == null && oversized.refuse(id)) {
+                KafkaLogEvent.BROADCAST_TOO_LARGE
+                        .on(log)
+                        .setCause(cause)
+                        .log(
+                                "Dropped the oversized records of topic '{}' at {}; subscriptions are not affected, but other consumers miss them",
+                                id.topic(),
+                                id.last());
+                outbox.abandon(id.topic(), id.last());
             } else {
                 producer.failed(sender, cause);
                 failed(this, cause);
@@ -215,7 +230,11 @@ final class Publisher {
                         .setCause(failure)
                         .log("Broadcast of topic '{}' at {} failed; the outbox will retry it", id.topic(), id.last());
             }
-            problem = "broadcasting fails: " + failure;
+            problem = "broadcasting fails: " + failure
+                    + (failure instanceof RecordTooLargeException
+                            ? " Raise max.message.bytes of Kafka topic "
+                                    + kafkaTopics.of(id.topic()).name() + " within an hour, or the record is dropped"
+                            : "");
             forgetLater(count);
             return;
         }

@@ -7,7 +7,7 @@ import io.distsync.backend.support.KeyEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Refuses a commit whose records Kafka would reject. Such a commit could never leave the outbox. */
+/** Refuses a commit whose records Kafka would reject.  */
 final class RecordSize {
 
     /** An upper bound for the framing of a batch and a record, and for the headers of bounded length. */

@@ -10,6 +10,7 @@ import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.support.Follower;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,24 +53,31 @@ final class Feeds implements Server.Listener {
     /** A feed waits between one and two of these periods for an announced commit. */
     private static final Duration BROADCAST_WAIT = Duration.ofMillis(500);
 
+    /** Exceeds the two minutes for which a Kafka producer repeats a record. */
+    private static final Duration LATEST_BROADCAST = Duration.ofMinutes(3);
+
     /** Receives the messages of a pseudo-topic, which has a channel but no commits. */
     private record Receiver(Consumer<byte[]> onMessage, CompletableFuture<Void> subscribed) {}
 
     private final Names names;
     private final @Nullable Broadcaster broadcaster;
     private final Scheduler scheduler;
+    private final TimeSource time;
     private final ConcurrentHashMap<String, Feed> feeds = new ConcurrentHashMap<>();
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
     private @Nullable Topology topology;
     private @Nullable Iterator<Feed> rotation;
     private final Queue<Feed> rechecks = new ConcurrentLinkedQueue<>();
     private final AtomicLong malformed = new AtomicLong();
+    private volatile long disconnectedNanos;
 
     /** @param broadcaster delivers the commits that channels announce, or {@code null} if channels carry the commits */
-    Feeds(Names names, @Nullable Broadcaster broadcaster, Scheduler scheduler) {
+    Feeds(Names names, @Nullable Broadcaster broadcaster, Scheduler scheduler, TimeSource time) {
         this.names = names;
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
+        this.time = time;
+        disconnectedNanos = time.nanos() - LATEST_BROADCAST.toNanos();
         if (broadcaster != null) {
             var unused = listen(
                     BypassNotice.TOPIC, topic -> broadcaster.onBypassed(new String(topic, StandardCharsets.US_ASCII)));
@@ -188,7 +196,12 @@ final class Feeds implements Server.Listener {
 
     @Override
     public void disconnected(Server server) {
-        feedsOf(server).forEach(feed -> feed.setAttached(false));
+        for (Feed feed : feedsOf(server)) {
+            if (feed.isAttached()) {
+                disconnectedNanos = time.nanos();
+            }
+            feed.setAttached(false);
+        }
     }
 
     @Override
@@ -349,6 +362,11 @@ final class Feeds implements Server.Listener {
                     },
                     BROADCAST_WAIT);
         }
+    }
+
+    /** Returns whether the broadcaster may still bring commits that Redis has lost in a restart or a failover. */
+    boolean mayReceiveLostCommits() {
+        return time.nanos() - disconnectedNanos < LATEST_BROADCAST.toNanos();
     }
 
     boolean isFollowed(String topic) {

@@ -112,7 +112,7 @@ public final class Outbox {
         scripts.history(topic, version, 1).whenComplete((after, failure) -> {
             if (failure != null) {
                 log.debug("Failed to look up version {} of topic '{}'", version, topic, failure);
-            } else if (BroadcastGate.isForeign(version, after)) {
+            } else if (BroadcastGate.isForeign(version, after) && !feeds.mayReceiveLostCommits()) {
                 broadcaster.onForeign(topic, version);
             }
         });
@@ -131,6 +131,17 @@ public final class Outbox {
      */
     public void confirm(String topic, Version last) {
         removeLater(topic, last.epoch() + "-" + last.revision());
+    }
+
+    /**
+     * Removes a commit that cannot be broadcast, and counts it as {@linkplain #lost() lost}.
+     *
+     * @param last the version of the last change of the commit
+     * @since 0.3.0
+     */
+    public void abandon(String topic, Version last) {
+        lost.incrementAndGet();
+        confirm(topic, last);
     }
 
     /** Returns the number of unconfirmed commits of all nodes, as of the last poll. */

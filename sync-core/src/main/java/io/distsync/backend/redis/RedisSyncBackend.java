@@ -122,7 +122,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
         closeClient = builder.closeClient;
         ServerSettings settings = builder.serverSettings(driver);
-        feeds = new Feeds(names, builder.broadcaster, scheduler);
+        feeds = new Feeds(names, builder.broadcaster, scheduler, builder.time);
         topology = topology(builder, driver, settings, scheduler, feeds, feeds::resubscribe);
         cacheStoreFactory = builder.cacheStores(topology, settings, scheduler, cacheStores::remove);
         feeds.setTopology(topology);

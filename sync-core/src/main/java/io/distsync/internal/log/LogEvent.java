@@ -115,6 +115,8 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.readiness.timed_out", Level.WARN, "scheduled runs start although a runner has not returned"),
     STATE_LISTENER_ON_MAP(
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
+    LISTENER_RECORD_REPEATED(
+            "sync.listener.record_repeated", Level.WARN, "a Kafka listener with `LatestStates` failed"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),

@@ -7,8 +7,11 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ class KafkaFeedTest extends KafkaBackendTestBase {
 
     @Test
     void changesArriveThroughKafkaWithoutLogReads() {
+        backend = connected(store.on(patientRedis()));
         KafkaSyncBackend writer = connected(builder());
         RecordingListener received = follow(backend);
         eventually().until(() -> received.states.contains(FeedState.CURRENT));
@@ -52,11 +56,11 @@ class KafkaFeedTest extends KafkaBackendTestBase {
                 "bootstrap.servers",
                 store.bootstrapServers(),
                 "linger.ms",
-                30_000,
+                60_000,
                 "fetch.min.bytes",
                 10_000_000,
                 "fetch.max.wait.ms",
-                30_000,
+                60_000,
                 "isolation.level",
                 "read_committed",
                 "group.id",
@@ -64,7 +68,7 @@ class KafkaFeedTest extends KafkaBackendTestBase {
                 "enable.auto.commit",
                 true);
         KafkaSyncBackend reader =
-                connected(KafkaSyncBackend.builder(redis(), hostile).partitions(1));
+                connected(KafkaSyncBackend.builder(patientRedis(), hostile).partitions(1));
         RecordingListener received = follow(reader);
         eventually().until(() -> received.states.contains(FeedState.CURRENT));
         long deliveredBefore = KafkaStore.delivered(reader);
@@ -120,6 +124,7 @@ class KafkaFeedTest extends KafkaBackendTestBase {
 
     @Test
     void foreignRecordsDoNotStopTheFeed() throws Exception {
+        backend = connected(store.on(patientRedis()));
         RecordingListener received = follow(backend);
         eventually().until(() -> received.states.contains(FeedState.CURRENT));
         try (Producer<byte[], byte[]> other =
@@ -141,6 +146,7 @@ class KafkaFeedTest extends KafkaBackendTestBase {
     @Test
     @DisplayName("F20: the transaction marker of another producer is not a gap")
     void controlRecordsCauseNoGap() throws Exception {
+        backend = connected(store.on(patientRedis()));
         RecordingListener received = follow(backend);
         eventually().until(() -> received.states.contains(FeedState.CURRENT));
         Map<String, Object> transactional =
@@ -189,5 +195,20 @@ class KafkaFeedTest extends KafkaBackendTestBase {
         List<Change> changes = commit(elsewhere, Mutation.put("a", text("1")));
 
         eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
+    }
+
+    /** Returns a store that waits longer for a record than the test does, so that a slow broker causes no read of the log. */
+    private RedisSyncBackend.Builder patientRedis() {
+        Scheduler timers = Scheduler.threaded("patient");
+        opened.add(timers);
+        return redis().withoutSweeps().scheduler(new Scheduler() {
+            @Override
+            public Cancellable schedule(Runnable task, Duration delay) {
+                return timers.schedule(task, delay.toMillis() < 500 ? delay : delay.plus(TIMEOUT));
+            }
+
+            @Override
+            public void close() {}
+        });
     }
 }

@@ -25,12 +25,15 @@ import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.kafka.KafkaRelay;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -77,6 +80,34 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
             eventually().untilAsserted(() -> assertThat(listener.changes).isEqualTo(own));
             assertThat(listener.resets).isZero();
         }
+    }
+
+    @Test
+    void commitThatAFailoverMayHaveLostIsNotReportedAsForeign() {
+        VirtualTime time = new VirtualTime();
+        RedisSyncBackend.Builder builder = restricted("failover:").time(time);
+        List<Version> reported = new CopyOnWriteArrayList<>();
+        RedisSyncBackend node = builder.broadcaster(new UnavailableBroadcaster() {
+                    @Override
+                    public void onForeign(String topic, Version version) {
+                        reported.add(version);
+                    }
+                })
+                .build();
+        opened.add(0, node);
+        RecordingListener listener = follow(node);
+        eventually().until(() -> listener.states.contains(FeedState.CURRENT));
+        store.redis().call("CLIENT", "KILL", "USER", "failover");
+        eventually()
+                .until(() ->
+                        listener.states.lastIndexOf(FeedState.CURRENT) > listener.states.indexOf(FeedState.CURRENT));
+
+        node.outbox().deliver(topic, List.of(change(1)));
+        eventually().during(Duration.ofSeconds(2)).until(reported::isEmpty);
+
+        time.advance(Duration.ofMinutes(3));
+        node.outbox().deliver(topic, List.of(change(2)));
+        eventually().until(() -> reported.contains(change(2).version()));
     }
 
     @Test
@@ -196,8 +227,20 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
         }
     }
 
+    /** Uses the ACL that the manual of every release recommends. */
+    private static RedisSyncBackend.Builder restricted(String prefix) {
+        String user = prefix.replace(":", "");
+        store.redis()
+                .call("ACL SETUSER %s on >secret ~%2$s* resetchannels &%2$s* +@all -@admin -@dangerous +info"
+                        .formatted(user, prefix)
+                        .split(" "));
+        RedisURI uri = RedisURI.create(
+                "redis://" + user + ":secret@127.0.0.1:" + store.redis().port());
+        return RedisSyncBackend.builder(store.driver(), uri).prefix(prefix).sweep(Duration.ofMillis(50));
+    }
+
     private SyncBackend withoutBroker(String prefix) {
-        SyncBackend writer = redis().prefix(prefix)
+        SyncBackend writer = restricted(prefix)
                 .withoutSweeps()
                 .broadcaster(new UnavailableBroadcaster())
                 .build();
@@ -207,7 +250,7 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
 
     /** Starts a node, and waits until it has emptied every key of the outbox. */
     private KafkaSyncBackend drain(String prefix) {
-        KafkaSyncBackend sender = connected(store.on(redis().prefix(prefix)));
+        KafkaSyncBackend sender = connected(store.on(restricted(prefix)));
         eventually()
                 .untilAsserted(() -> assertThat((List<?>) store.redis().call("KEYS", prefix + "outbox*"))
                         .isEmpty());

@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -36,6 +37,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
@@ -242,6 +245,43 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     @Test
     void sendProblemExpiresUnlessItRecurs() throws Exception {
+        withPublisher((publisher, producer, outbox, time) -> {
+            sendAndFail(publisher, producer, 1);
+            time.advance(Duration.ofSeconds(29));
+            sendAndFail(publisher, producer, 2);
+            time.advance(Duration.ofSeconds(29));
+            assertThat(publisher.problem()).as("the problem has recurred").contains("refused");
+
+            time.advance(Duration.ofSeconds(31));
+            assertThat(publisher.problem()).isNull();
+        });
+    }
+
+    @Test
+    @DisplayName("F29: a record that stays too large for an hour is counted as lost")
+    void oversizedRecordIsGivenUpAfterAnHour() throws Exception {
+        withPublisher((publisher, producer, outbox, time) -> {
+            store.redis().call("ZADD", "outbox", "9000000000000", "1-1 " + topic);
+            for (int minutes : new int[] {0, 59, 1}) {
+                assertThat(outbox.lost()).isZero();
+                time.advance(Duration.ofMinutes(minutes));
+                var unused = publisher.send(topic, List.of(change(1)));
+                producer.errorNext(new RecordTooLargeException("Too large."));
+                if (minutes != 1) {
+                    assertThat(publisher.problem()).contains("max.message.bytes", "stream_shared");
+                }
+            }
+
+            assertThat(outbox.lost()).isOne();
+            awaitEmptyOutbox(backend);
+        });
+    }
+
+    private interface PublisherCase {
+        void run(Publisher publisher, MockProducer<byte[], byte[]> producer, Outbox outbox, VirtualTime time);
+    }
+
+    private void withPublisher(PublisherCase test) throws Exception {
         VirtualTime time = new VirtualTime();
         RedisSyncBackend redisOnly =
                 redis().broadcaster(new UnavailableBroadcaster()).build();
@@ -263,21 +303,15 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
             Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
-            sendAndFail(publisher, producer, 1);
-            time.advance(Duration.ofSeconds(29));
-            sendAndFail(publisher, producer, 2);
-            time.advance(Duration.ofSeconds(29));
-            assertThat(publisher.problem()).as("the problem has recurred").contains("refused");
-
-            time.advance(Duration.ofSeconds(31));
-            assertThat(publisher.problem()).isNull();
+            test.run(publisher, producer, redisOnly.outbox(), time);
             targets.close();
         }
     }
 
     private void sendAndFail(Publisher publisher, MockProducer<byte[], byte[]> producer, long revision) {
         CompletableFuture<Boolean> sent = publisher.send(topic, List.of(change(revision)));
-        assertThat(producer.errorNext(new IllegalStateException("refused"))).isTrue();
+        assertThat(producer.errorNext(new TopicAuthorizationException("refused")))
+                .isTrue();
         assertThat(sent).isCompletedWithValue(false);
     }
 

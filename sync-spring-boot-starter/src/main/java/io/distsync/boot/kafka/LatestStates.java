@@ -4,6 +4,7 @@ import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
+import io.distsync.boot.internal.kafka.ListenerRetries;
 import io.distsync.version.Version;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An adapter that turns the records of a {@code @KafkaListener} into the newest state of each changed key.
@@ -66,15 +68,18 @@ public final class LatestStates<V> {
 
     /**
      * Reads the state of the record's key, and calls the handler on this thread. Records of other topics are ignored.
-     * A failure of the read or of the handler propagates, so that the listener container can repeat the record.
+     * A failure of the read or of the handler propagates, so that the listener container can repeat the record. In Kafka
+     * mode, the container of a {@code @KafkaListener} does so without a limit, unless it has an error handler or a transaction
+     * manager.
      *
      * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
      */
     public void accept(ConsumerRecord<?, ?> record) {
-        ChangedKey change = ChangedKey.of(record, map.topic().name());
+        ChangedKey change = changeOf(record);
         if (change == null) {
             return;
         }
+        ListenerRetries.setUnlimited(true);
         lock.lock();
         try {
             Delivery last = deliveries.get(change.key());
@@ -83,6 +88,15 @@ public final class LatestStates<V> {
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    private @Nullable ChangedKey changeOf(ConsumerRecord<?, ?> record) {
+        try {
+            return ChangedKey.of(record, map.topic().name());
+        } catch (IllegalArgumentException malformed) {
+            ListenerRetries.setUnlimited(false); // The record would block its partition forever.
+            throw malformed;
         }
     }
 

@@ -12,14 +12,18 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.kafka.annotation.KafkaListener;
 
 /** Runs the listener of docs/modes/kafka.md on a real broker. */
 @FullBuildTest
@@ -27,22 +31,34 @@ class KafkaListenerExampleTest {
 
     record Price(int cents) {}
 
-    /** An index whose first update fails. */
+    /** An index whose updates fail more often than Spring Kafka repeats a record by default. */
     static class PriceIndex {
 
         final Map<String, Price> prices = new ConcurrentHashMap<>();
-        private final AtomicBoolean available = new AtomicBoolean();
+        private final AtomicInteger attempts = new AtomicInteger();
 
         void update(String key, Versioned<Price> state) {
-            if (!available.getAndSet(true)) {
+            if (attempts.incrementAndGet() <= 11) {
                 throw new IllegalStateException("the index is unavailable");
             }
             prices.compute(key, (same, old) -> state.present() ? state.value() : null);
         }
     }
 
+    /** A listener without the adapter, which keeps Spring Kafka's default. */
+    static class BrokenListener {
+
+        final List<Long> offsets = new CopyOnWriteArrayList<>();
+
+        @KafkaListener(topics = "stream_prices", groupId = "broken", properties = "auto.offset.reset=earliest")
+        void on(ConsumerRecord<?, ?> record) {
+            offsets.add(record.offset());
+            throw new IllegalStateException("broken");
+        }
+    }
+
     @Test
-    void listenerReceivesWritesAndDeletesDespiteAFailure() {
+    void listenerReceivesWritesAndDeletesDespiteAnOutage() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 EmbeddedKafka kafka = EmbeddedKafka.launch()) {
             new ApplicationContextRunner()
@@ -53,12 +69,14 @@ class KafkaListenerExampleTest {
                     .withPropertyValues(
                             "sync.mode=kafka",
                             "sync.timeout=30s",
+                            "spring.kafka.consumer.fetch-max-wait=50ms",
                             "sync.kafka.topics=prices",
                             "spring.data.redis.host=127.0.0.1",
                             "spring.data.redis.port=" + redis.port(),
                             "spring.kafka.bootstrap-servers=" + kafka.bootstrapServers())
                     .withBean(PriceIndex.class)
                     .withBean(PriceListener.class)
+                    .withBean(BrokenListener.class)
                     .run(context -> {
                         Map<String, Price> index = context.getBean(PriceIndex.class).prices;
                         SyncMap<Price> prices =
@@ -68,6 +86,9 @@ class KafkaListenerExampleTest {
                         await().atMost(Duration.ofMinutes(1)).until(() -> index.equals(Map.of("tea", new Price(250))));
                         prices.remove("tea");
                         await().atMost(Duration.ofMinutes(1)).until(index::isEmpty);
+
+                        List<Long> offsets = context.getBean(BrokenListener.class).offsets;
+                        await().atMost(Duration.ofMinutes(1)).until(() -> offsets.contains(1L));
                     });
         }
     }

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
@@ -28,6 +29,11 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  */
 @Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
 class KafkaBackendConfiguration {
+
+    @Bean
+    ListenerRetries syncKafkaListenerRetries(ObjectProvider<KafkaListenerEndpointRegistry> registries) {
+        return new ListenerRetries(registries);
+    }
 
     @Bean
     DerivedKafkaSettings syncKafkaSettings(
