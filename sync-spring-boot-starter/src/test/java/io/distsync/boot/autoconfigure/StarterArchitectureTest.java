@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Configuration;
 class StarterArchitectureTest {
 
     private static final String[] MODES = {
-        "..internal.local", "..internal.redis", "..internal.kafka", "..autoconfigure.raft"
+        "..internal.local", "..internal.redis", "..internal.kafka", "..boot.kafka", "..autoconfigure.raft"
     };
 
     private static final Set<String> METER_FACTORIES =
