@@ -124,4 +124,15 @@ public interface StoreAdmin {
         return CompletableFuture.failedFuture(new RejectedException(
                 "topic '" + topic + "' cannot be removed, because the backend does not implement StoreAdmin.purge"));
     }
+
+    /**
+     * Opens a snapshot of a moment during this call, which the caller closes. Unlike the other methods, this one blocks for a bounded
+     * time, and throws its failures. The default is empty, so a backup reads each topic at another moment.
+     *
+     * @throws io.distsync.error.NotAppliedException if the store is unavailable
+     * @since 0.3.0
+     */
+    default Optional<StoreSnapshot> openSnapshot() {
+        return Optional.empty();
+    }
 }

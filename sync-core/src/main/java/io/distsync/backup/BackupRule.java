@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  * a node that does not use the recipe. A recipe needs no rule if each of its topics is valid by itself.
  *
  * <p>A backup reads the topics of all rules before any other topic. A record of finished work is therefore never newer than the
- * effects of that work in the application's topics.
+ * effects of that work in the application's topics. The copy of a {@link io.distsync.backend.StoreSnapshot} needs neither this
+ * order nor an inspection.
  */
 public interface BackupRule {
 

@@ -2,7 +2,9 @@ package io.distsync.backup;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.codec.Codec;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.LossWatch;
@@ -14,13 +16,14 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One backup. It copies the topics of each {@link BackupRule}, and then all others. */
+/** One backup. It copies a snapshot, or else the topics of each {@link BackupRule} and then those of each {@link CopyPass}. */
 final class BackupRun {
 
     private static final Logger log = LoggerFactory.getLogger(SyncBackups.class);
@@ -52,13 +55,13 @@ final class BackupRun {
 
     BackupSummary run() throws IOException {
         report();
-        Tally total = new Tally();
-        rules.all().forEach(rule -> total.add(copyTopicsOf(rule)));
-        total.add(copyAll("", topic -> rules.of(topic).isEmpty(), Optional::empty));
+        Tally total =
+                repeat(attempt -> store.openSnapshot().map(this::copySnapshot).orElseGet(this::copyTopicByTopic));
         requireNoUnfinishedRestore();
         // These two cover the tokens of topics that the store has dropped.
         total.includeEpoch(store.wallMillis());
         total.includeEpoch(store.call(store.admin()::readEpochFloor));
+
         losses.requireNone(store);
         BackupSummary summary = writer.finish(total, store.time().epochMillis());
 
@@ -84,11 +87,50 @@ final class BackupRun {
         });
     }
 
+    private Tally copySnapshot(StoreSnapshot snapshot) {
+        try (snapshot) {
+            int maxPayloadBytes = store.backend().info().maxPayloadBytes();
+            return new SnapshotCopy(snapshot, store.time().epochMillis(), maxPayloadBytes, rules, writer, this::report)
+                    .run();
+        } catch (BackendUnavailableException e) {
+            throw new OvertakenException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Tally copyTopicByTopic() {
+        Tally total = new Tally();
+        rules.all().forEach(rule -> total.add(copyTopicsOf(rule)));
+        NameSet done = new NameSet();
+        NameSet deferred = new NameSet();
+        for (CopyPass pass : CopyPass.values()) {
+            // Each pass lists again, because a copied topic may have a number of a new counter.
+            forEachOpening(
+                    pass.prefix(),
+                    topic -> pass.admits(topic) && rules.of(topic).isEmpty() && !done.contains(topic),
+                    (topic, opening) -> {
+                        CopyPass own =
+                                opening.map(found -> CopyPass.of(topic, found)).orElse(CopyPass.OTHER);
+                        if (own.compareTo(pass) > 0) {
+                            deferred.add(topic);
+                        } else if (own == pass || deferred.contains(topic)) { // Any other topic is newer than its pass.
+                            done.add(topic);
+                            total.add(copy(topic, opening, Optional::empty));
+                        } else {
+                            opening.ifPresent(found ->
+                                    total.includeEpoch(found.page().head().epoch()));
+                        }
+                    });
+        }
+        return total;
+    }
+
     private Tally copyTopicsOf(BackupRule rule) {
         return repeat(attempt -> {
             BackupRule.Inspection inspection = rule.inspect(new LiveSource());
             Tally tally = new Tally();
-            rule.prefixes().forEach(prefix -> tally.add(copyAll(prefix, topic -> true, inspection)));
+            rule.prefixes()
+                    .forEach(prefix -> forEachOpening(
+                            prefix, topic -> true, (topic, opening) -> tally.add(copy(topic, opening, inspection))));
             inspection.finish().ifPresent(problem -> {
                 throw new OvertakenException(problem);
             });
@@ -96,17 +138,15 @@ final class BackupRun {
         });
     }
 
-    private Tally copyAll(String prefix, Predicate<String> filter, BackupRule.Inspection inspection) {
-        Tally tally = new Tally();
+    private void forEachOpening(String prefix, Predicate<String> filter, BiConsumer<String, Optional<Opening>> action) {
         NameSet listed = new NameSet();
         StoreRequests.Window window = store.new Window();
         store.forEachTopic(prefix, topic -> {
             if (filter.test(topic) && listed.add(topic)) {
-                window.send(() -> Opening.read(store, topic), opening -> tally.add(copy(topic, opening, inspection)));
+                window.send(() -> Opening.read(store, topic), opening -> action.accept(topic, opening));
             }
         });
         window.drain();
-        return tally;
     }
 
     private Tally copy(String topic, Optional<Opening> first, BackupRule.Inspection inspection) {
@@ -150,6 +190,7 @@ final class BackupRun {
     }
 
     private void report() {
+        StoreRequests.requireUninterrupted();
         progress.report(new BackupProgress(BackupProgress.Phase.COPYING, writer.keptTopics(), writer.bytes(), -1));
     }
 

@@ -211,7 +211,7 @@ final class EntryCut {
         outdatedBytes -= write == null ? 0 : write.bytes();
     }
 
-    private static String lastKey(Page page) {
+    static String lastKey(Page page) {
         return page.entries().get(page.entries().size() - 1).key();
     }
 }

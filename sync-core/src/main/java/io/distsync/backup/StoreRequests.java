@@ -4,6 +4,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -22,10 +23,12 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Blocking requests that outlast a short outage of the store. Every request must be safe to repeat. Not thread-safe. */
@@ -77,12 +80,19 @@ final class StoreRequests implements AutoCloseable {
     }
 
     private <R> R await(CompletionStage<R> first, Supplier<CompletionStage<R>> request) {
+        return retry(attempt -> access.await(attempt == 0 ? first : request.get()));
+    }
+
+    Optional<StoreSnapshot> openSnapshot() {
+        return retry(attempt -> admin.openSnapshot());
+    }
+
+    private <R> R retry(IntFunction<R> attempt) {
         long deadlineNanos = time.nanos() + timeout.toNanos();
-        CompletionStage<R> attempt = first;
         for (int retry = 0; ; retry++) {
             requireUninterrupted();
             try {
-                return access.await(attempt);
+                return attempt.apply(retry);
             } catch (RejectedException | ServiceClosedException permanent) {
                 throw permanent;
             } catch (SyncException e) {
@@ -91,7 +101,6 @@ final class StoreRequests implements AutoCloseable {
                 }
             }
             pause(BACKOFF.delay(retry));
-            attempt = request.get();
         }
     }
 

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A backup holds the entries, versions, fences and options of each topic, and its log if the topic retains everything.
  * Entries with a time to live keep their expiry. It omits cached values and the entries of holders, such as locks and instances.
- * Each topic is a state that the topic really had during the backup, but different topics are from different moments.
+ * In local, Raft and PostgreSQL mode, all topics are from one moment. A store without {@linkplain
+ * io.distsync.backend.StoreAdmin#openSnapshot snapshots}, such as Redis, gives each topic a moment of its own, and counters the last ones.
  *
  * <p>Instances are immutable and thread-safe. The operations block, and end with an exception if the thread is interrupted.
  */

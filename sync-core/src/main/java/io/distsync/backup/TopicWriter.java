@@ -58,6 +58,19 @@ final class TopicWriter {
         reading.page().entries().forEach(entry -> add(entry, expiryOf(entry, reading)));
     }
 
+    /** Adds the entries of a snapshot, in which an entry without a remaining time is overdue. */
+    void addUnexpired(Reading reading) {
+        for (Entry entry : reading.page().entries()) {
+            Expiry expiry = expiryOf(entry, reading);
+            if (expiry == null && expiresByTime(entry)) {
+                hasExpiring = true;
+                omit(entry);
+            } else {
+                add(entry, expiry);
+            }
+        }
+    }
+
     /**
      * Returns the end of an entry that expires by time, or {@code null} for any other entry. The leases in a topic without holders
      * protect from duplicates, so neither a wrong clock nor the time until the restore may shorten them.

@@ -60,9 +60,9 @@ class BackupOfLostDataTest extends BackupTestBase {
 
     @Test
     void droppedIdleTopicAndTrimmedLogAreNoLoss() throws IOException {
-        from.write("idle", PLAIN.withIdleMillis(1_000), List.of(put("", "1")));
-        from.write("trimmed", put("", "1"));
-        from.write("z", put("", "1"));
+        from.write("idle", PLAIN.withIdleMillis(1_000), List.of(put("", "{}")));
+        from.write("trimmed", put("", "{}"));
+        from.write("z", put("", "{}"));
 
         backUp(InterceptedBackend.before(source, "peek", "z", count -> {
             from.fill("trimmed", PLAIN, 2_000, "2");

@@ -16,6 +16,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicListing;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
@@ -310,5 +311,43 @@ class BackupTest extends BackupTestBase {
 
         assertThat(SyncBackups.verify(file)).isEqualTo(summary);
         assertThat(backups(source).history()).isEmpty();
+    }
+
+    @Test
+    void overdueEntryIsOmittedAndResetsASubscriber() throws IOException {
+        LocalSyncBackend unswept = LocalSyncBackend.builder()
+                .time(time)
+                .scheduler(time)
+                .sweep(Duration.ofHours(1))
+                .build();
+        Version saved = new DirectStore(unswept)
+                .write(
+                        "map",
+                        put("a", "1"),
+                        Mutation.put("b", text("overdue"), LeaseRule.fixed(Duration.ofSeconds(1))));
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(backUp(unswept))
+                .extracting(BackupSummary::entries, BackupSummary::omittedExpiring)
+                .containsExactly(1L, 0L);
+        restore(target);
+
+        assertThat(to.history("map", saved)).isInstanceOf(History.Gone.class);
+    }
+
+    @Test
+    void counterThatIsCreatedDuringTheBackupIsCopied() throws IOException {
+        from.write("orders", put("0", "{}"));
+        from.write("deleted", put("", "1"), Mutation.delete(""));
+
+        backUp(InterceptedBackend.before(source, "peek", "orders", count -> {
+            from.write("counter:orders", Mutation.add("", 1));
+            from.write("deleted", Mutation.add("", 1));
+            from.write("ids", Mutation.add("", 1));
+            from.write("orders", put("1", "{}"));
+        }));
+        restore(target);
+
+        assertThat(to.contents()).isEqualTo(from.contents());
     }
 }

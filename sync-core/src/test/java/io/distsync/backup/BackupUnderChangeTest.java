@@ -131,7 +131,7 @@ class BackupUnderChangeTest extends BackupTestBase {
     void topicThatIsRewoundIsReadAgain() throws IOException {
         LocalSyncBackend promoted = newStore();
         DirectStore survivor = new DirectStore(promoted);
-        from.fill(TOPIC, PLAIN, 3_000, "1");
+        from.fill(TOPIC, PLAIN, 3_000, "{}");
         survivor.fill(TOPIC, PLAIN, 1_500, "2");
         AtomicInteger pages = new AtomicInteger();
         SyncBackend failingOver = new InterceptedBackend(source, (operation, topic, request) -> request.get()) {
@@ -151,7 +151,7 @@ class BackupUnderChangeTest extends BackupTestBase {
 
     @Test
     void topicThatIsDroppedIsLeftOut() throws IOException {
-        from.fill(TOPIC, PLAIN.withIdleMillis(60_000), 3_000, "1");
+        from.fill(TOPIC, PLAIN.withIdleMillis(60_000), 3_000, "{}");
         StoreAdmin empty = newStore().admin().orElseThrow();
         AtomicInteger pages = new AtomicInteger();
         SyncBackend dropping = new InterceptedBackend(source, (operation, topic, request) -> {

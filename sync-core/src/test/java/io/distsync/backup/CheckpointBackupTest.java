@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.awaitility.Awaitility;
@@ -55,11 +56,12 @@ class CheckpointBackupTest extends BackupTestBase {
         }));
     }
 
-    /** Each attempt to copy a topic starts with its description. All copies lie between two reads of the marker. */
+    /** Each attempt to copy a topic starts with its description. All copies lie between two series of reads of the marker. */
     private InterceptedBackend beforeEachCopy(Consumer<String> action) {
         AtomicInteger markerReads = new AtomicInteger();
+        AtomicReference<String> previous = new AtomicReference<>("");
         return new InterceptedBackend(source, (operation, topic, request) -> {
-            if (topic.equals(RestoreMarker.TOPIC)) {
+            if (!topic.equals(previous.getAndSet(topic)) && topic.equals(RestoreMarker.TOPIC)) {
                 markerReads.incrementAndGet();
             } else if (operation.equals("describe") && markerReads.get() == 1) {
                 action.accept(topic);

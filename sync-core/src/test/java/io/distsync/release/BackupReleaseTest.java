@@ -3,13 +3,21 @@ package io.distsync.release;
 import static io.distsync.release.TwoReleases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.BackupOrigin;
+import io.distsync.backup.SyncBackups;
+import io.distsync.counter.SyncCounters;
 import io.distsync.release.EventCommands.Loaded;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +63,26 @@ class BackupReleaseTest {
             worker.assertEditedStreamsOn(current);
             worker.assertAuditTrailOn(current);
             assertThat(current.unreadable()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("releases")
+    @FullBuildTest
+    void releaseRestoresTheBackupOfThisBuild(Release release, @TempDir Path folder) throws IOException {
+        Path file = folder.resolve("shop.backup");
+        try (SyncBackend source = LocalSyncBackend.create();
+                SyncService service = SyncService.using(source);
+                SyncCounters counters = SyncCounters.using(service);
+                Servers target = Servers.start(Mode.REDIS, Durability.NONE);
+                Processes processes = new Processes()) {
+            counters.counter("orders").add(41);
+            SyncBackups.of(source).withOrigin(new BackupOrigin("shop", "local")).backUp(file);
+            Node published = NodeProcess.launch(processes, release, target.arguments());
+
+            published.restore(file.toString());
+
+            assertThat(published.add("orders", 1)).isEqualTo(42);
         }
     }
 

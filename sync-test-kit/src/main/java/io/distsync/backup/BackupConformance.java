@@ -17,7 +17,9 @@ import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.History;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -37,14 +39,20 @@ import io.distsync.job.UnknownJobException;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.ShardGroup;
 import io.distsync.version.Version;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,13 +72,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The conformance suite of backups. It moves data between the backend and local mode, in both directions. */
+/**
+ * The conformance suite of backups. It moves data between the backend and local mode, in both directions.
+ *
+ * <p>The class is long because it has one independent case for each rule.
+ */
 @Tag("backup")
 @Timeout(120)
 public abstract class BackupConformance {
 
     private static final Duration BOUND = Duration.ofSeconds(40);
     private static final RestoreOptions WITHOUT_WAIT = RestoreOptions.defaults().withLeaseWait(Duration.ZERO);
+
+    /** Fills more than one frame of a file. */
+    private static final String LARGE = "x".repeat(70_000);
 
     /** Closed in reverse order. */
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -411,6 +426,129 @@ public abstract class BackupConformance {
         assertThat(target.history())
                 .containsExactly(new BackupRecord(
                         second.id(), shop, second.started(), second.finished(), 1, 1, Files.size(file)));
+    }
+
+    @Test
+    @DisplayName("K12: a store with snapshots is backed up as it was at one moment")
+    void backupIsOneMoment() throws IOException {
+        Stores stores = stores(Direction.FROM_BACKEND);
+        assumeSnapshots(stores.source());
+        DirectStore from = new DirectStore(stores.source());
+        List<String> topics = List.of("a", "b", "c");
+        topics.forEach(topic -> from.fill(topic, PERMANENT, 3, LARGE));
+        List<Map<String, List<Object>>> moments = new ArrayList<>();
+
+        moveWhile(stores, () -> {
+            for (String topic : topics) {
+                from.fence(topic, "writer", new Version(1, moments.size() + 1, 0));
+                from.write(topic, PERMANENT, List.of(Mutation.add("round", 1)));
+            }
+            from.write("new" + moments.size(), put("", "1"));
+            moments.add(from.contents());
+        });
+
+        assertThat(moments).hasSizeGreaterThan(2);
+        assertThat(moments.indexOf(new DirectStore(stores.target()).contents())).isZero();
+    }
+
+    @Test
+    @DisplayName("B85: a snapshot has every earlier commit, and none without the commits that preceded it")
+    void snapshotRespectsTheOrderOfCommits() {
+        SyncBackend backend = emptyBackend();
+        assumeSnapshots(backend);
+        DirectStore store = new DirectStore(backend);
+        List<String> topics = List.of("a", "b", "c", "d");
+
+        try (Load rounds = new Load(() -> topics.forEach(topic -> store.write(topic, Mutation.add("", 1))))) {
+            eventually().until(() -> rounds.steps.get() > 0);
+            for (int i = 0; i < 20; i++) {
+                long acknowledged = rounds.steps.get();
+                try (StoreSnapshot snapshot =
+                        backend.admin().orElseThrow().openSnapshot().orElseThrow()) {
+                    List<Long> sums = topics.stream()
+                            .map(topic -> snapshot.entries(topic, null, 1)
+                                    .page()
+                                    .entries()
+                                    .get(0)
+                                    .payload()
+                                    .integer())
+                            .toList();
+                    assertThat(sums).isSortedAccordingTo(Comparator.reverseOrder());
+                    assertThat(sums.get(3)).isGreaterThanOrEqualTo(Math.max(acknowledged, sums.get(0) - 1));
+                }
+            }
+        }
+    }
+
+    private static void assumeSnapshots(SyncBackend backend) {
+        Optional<StoreSnapshot> snapshot = backend.admin().orElseThrow().openSnapshot();
+        snapshot.ifPresent(StoreSnapshot::close);
+        assumeTrue(snapshot.isPresent(), "the store has no snapshots");
+    }
+
+    @Test
+    @DisplayName("K13: a restored counter hands out no number that the backup contains")
+    void countersAreNotBehindTheirNumbers() throws IOException {
+        Stores stores = stores(Direction.FROM_BACKEND);
+        DirectStore from = new DirectStore(stores.source());
+        Map<String, String> counters = Map.of("counter:orders", "", "ids:orders", "", "next", "orders");
+        from.fill("large", PLAIN, 3, LARGE);
+        from.fill("orders", PLAIN, 3, LARGE);
+        AtomicInteger numbers = new AtomicInteger();
+
+        moveWhile(stores, () -> {
+            counters.forEach((topic, key) -> from.write(topic, Mutation.add(key, 1)));
+            String order = "order" + numbers.incrementAndGet();
+            from.write("large", put(order, "{}"));
+            from.write("orders", put(order, "{}"));
+        });
+
+        DirectStore to = new DirectStore(stores.target());
+        int used = Math.max(to.entries("large").size(), to.entries("orders").size()) - 3;
+        assertThat(used).isPositive();
+        assertThat(counters.keySet())
+                .allSatisfy(topic ->
+                        assertThat(to.entries(topic).get(0).payload().integer()).isGreaterThanOrEqualTo(used));
+    }
+
+    /** Runs the change at each of the first writes to the file. The very first one precedes the copy. */
+    private void moveWhile(Stores stores, Runnable change) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (size() < 5 * LARGE.length()) {
+                    change.run();
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+        SyncBackups.of(stores.source()).backUp(out);
+        SyncBackups.of(stores.target()).restore(Files.write(file, out.toByteArray()), WITHOUT_WAIT);
+    }
+
+    @Test
+    @DisplayName("K15: a backup has no replaced, removed or expired value, unless its topic retains everything")
+    void oldValuesAreOnlyInPermanentLogs() throws IOException {
+        SyncBackend backend = emptyBackend();
+        DirectStore from = new DirectStore(backend);
+        from.write("map", put("a", "replaced-value"), put("b", "removed-value"));
+        from.write("map", put("a", "current-value"), Mutation.delete("b"));
+        from.write(
+                "map", Mutation.put("c", DirectStore.text("expired-value"), LeaseRule.fixed(Duration.ofMillis(100))));
+        from.write("limited", PERMANENT, List.of(put("", "replaced-value")));
+        from.write("limited", put("", "2"));
+        from.write("journal", put("", "logged-value"));
+        from.write("journal", PERMANENT, List.of(put("", "2")));
+        if (!fixture.missing().containsKey(ServiceFixture.Capability.STORE_TIME)) {
+            fixture.advance(Duration.ofMillis(200));
+        }
+        eventually().until(() -> from.entries("map").size() == 1);
+
+        SyncBackups.of(backend).backUp(file);
+
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                .contains("current-value", "logged-value")
+                .doesNotContain("replaced-value", "removed-value", "expired-value");
     }
 
     /** Repeats a write on its own thread. */

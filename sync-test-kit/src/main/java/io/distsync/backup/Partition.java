@@ -11,6 +11,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TimedPage;
@@ -144,6 +145,44 @@ final class Partition implements SyncBackend, StoreAdmin {
     @Override
     public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
         return admin.purge(prefix + topic, head, idleMillis);
+    }
+
+    @Override
+    public Optional<StoreSnapshot> openSnapshot() {
+        return admin.openSnapshot().map(whole -> new StoreSnapshot() {
+            @Override
+            public TopicListing listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+                TopicListing page =
+                        whole.listTopics(new TopicFilter(prefix + filter.prefix(), filter.contains()), cursor, limit);
+                return new TopicListing(
+                        page.topics().stream().map(Partition.this::shown).toList(), page.next());
+            }
+
+            @Override
+            public Optional<TopicDetails> describe(String topic) {
+                return whole.describe(prefix + topic);
+            }
+
+            @Override
+            public TimedPage entries(String topic, @Nullable String after, int maxBytes) {
+                return whole.entries(prefix + topic, after, maxBytes);
+            }
+
+            @Override
+            public FenceListing listFences(String topic, @Nullable String cursor, int limit) {
+                return whole.listFences(prefix + topic, cursor, limit);
+            }
+
+            @Override
+            public History history(String topic, Version after, int limit) {
+                return whole.history(prefix + topic, after, limit);
+            }
+
+            @Override
+            public void close() {
+                whole.close();
+            }
+        });
     }
 
     private String shown(String topic) {

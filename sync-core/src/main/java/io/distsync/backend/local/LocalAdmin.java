@@ -4,6 +4,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StoreAdmin} of a {@link LocalSyncBackend}. Each topic is accessed under its monitor. */
-record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements StoreAdmin {
+record LocalAdmin(LocalSyncBackend backend, TopicStores topics, Cuts cuts) implements StoreAdmin {
 
     @Override
     public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
@@ -82,5 +83,11 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics) implements Store
     @Override
     public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
         return CompletableFuture.completedFuture(backend.purge(topic, head, idleMillis));
+    }
+
+    @Override
+    public Optional<StoreSnapshot> openSnapshot() {
+        long now = backend.wallMillis();
+        return Optional.of(TopicStores.snapshotOf(cuts.take(), now));
     }
 }

@@ -61,6 +61,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     private final Duration sweepInterval;
     private final Map<String, SubscriberIndex> subscribers = new ConcurrentHashMap<>();
     private final TopicStores topics = new TopicStores(Epochs.NONE, this::deliver);
+    private final Cuts cuts = new Cuts(topics);
     private final WaitingWriters writers = new WaitingWriters();
     private final TransactionLocks locks = new TransactionLocks(writers);
     private final AtomicBoolean sweeping = new AtomicBoolean();
@@ -113,6 +114,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
                     continue;
                 }
                 locks.requireFree(commit);
+                cuts.preserve(store);
                 result = store.commit(commit, dependsOnTime(commit) ? time.epochMillis() : now(store));
                 // Only a sweep removes a timed topic. Otherwise, each use of a lock would add and remove its topic.
                 startsSweeps = store.dependsOnTime() && topics.track(store);
@@ -161,7 +163,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
 
     @Override
     public Optional<StoreAdmin> admin() {
-        return checked(new LocalAdmin(this, topics));
+        return checked(new LocalAdmin(this, topics, cuts));
     }
 
     @Override
@@ -171,7 +173,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
 
     /** Starts a transaction, so that a test can run joined commits without a database. The caller closes it. */
     public LocalTransaction begin() {
-        return new LocalTransaction(this::inTopic, locks, time);
+        return new LocalTransaction(this::inTopic, locks, cuts, time);
     }
 
     /**
@@ -183,6 +185,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
             if (names.test(store.topic())) {
                 synchronized (store) {
                     if (topics.holds(store)) {
+                        cuts.preserve(store);
                         store.clear(now(store));
                     }
                 }
@@ -209,6 +212,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
             return fallback;
         }
         synchronized (store) {
+            cuts.preserve(store);
             return topics.holds(store) ? work.apply(store) : fallback;
         }
     }
@@ -219,6 +223,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
             TopicStore store = open(topic);
             synchronized (store) {
                 if (topics.holds(store)) {
+                    cuts.preserve(store);
                     step.accept(store);
                     topics.track(store);
                     break;
@@ -322,12 +327,14 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         boolean more = true;
         while (more && !isClosed()) {
             synchronized (store) {
+                cuts.preserve(store);
                 more = store.sweep(now(store), TopicStore.MAX_SWEEP) == TopicStore.MAX_SWEEP;
             }
         }
         synchronized (store) {
             topics.track(store);
             if (!subscribers.containsKey(store.topic()) && !locks.isLocked(store.topic())) {
+                cuts.preserve(store);
                 topics.dropIfIdle(store, time.epochMillis());
             }
         }

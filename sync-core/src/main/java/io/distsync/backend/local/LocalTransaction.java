@@ -50,15 +50,18 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
 
     private final BiConsumer<String, Consumer<TopicStore>> originals;
     private final TransactionLocks locks;
+    private final Cuts cuts;
     private final TimeSource time;
     private final List<Lock> held = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final Map<String, TopicStore> copies = new HashMap<>();
 
     /** @param originals runs an action under the monitor of a topic */
-    LocalTransaction(BiConsumer<String, Consumer<TopicStore>> originals, TransactionLocks locks, TimeSource time) {
+    LocalTransaction(
+            BiConsumer<String, Consumer<TopicStore>> originals, TransactionLocks locks, Cuts cuts, TimeSource time) {
         this.originals = originals;
         this.locks = locks;
+        this.cuts = cuts;
         this.time = time;
     }
 
@@ -164,7 +167,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
     @Override
     public void afterCommit() {
         try {
-            steps.forEach(step -> originals.accept(step.topic(), step::repeatOn));
+            cuts.together(() -> steps.forEach(step -> originals.accept(step.topic(), step::repeatOn)));
         } finally {
             close();
         }

@@ -6,11 +6,13 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.Optional;
@@ -102,6 +104,14 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
             throw new IllegalArgumentException("idle time must be from 1 ms to 1 day, but is " + idleMillis + " ms");
         }
         return backend.callIfOpen(() -> admin.purge(topic, head, idleMillis));
+    }
+
+    @Override
+    public Optional<StoreSnapshot> openSnapshot() {
+        if (backend.isClosed()) {
+            throw new ServiceClosedException("the backend is closed");
+        }
+        return admin.openSnapshot();
     }
 
     private static void checkLimit(int limit) {

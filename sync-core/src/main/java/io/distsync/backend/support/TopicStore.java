@@ -437,12 +437,16 @@ public final class TopicStore {
 
     /** Implements {@link StoreAdmin#peek}. The call changes nothing; it omits the entries whose leases are due. */
     public Page inspect(Selection selection, int maxBytes, long now) {
+        return entriesOutlasting(Math.max(now, nowMillis), selection, maxBytes);
+    }
+
+    private Page entriesOutlasting(long millis, Selection selection, int maxBytes) {
         boolean isRange = selection instanceof Selection.Range;
         int limit = selection instanceof Selection.Range range ? range.limit() : Limits.MAX_PAGE;
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         for (StoredEntry entry : candidates(selection)) {
-            if (entry.deadlineMillis > Math.max(now, nowMillis)) {
+            if (entry.deadlineMillis > millis) {
                 if (bytes >= maxBytes || (isRange && entries.size() == limit)) {
                     return new Page(head(), entries, true);
                 }
@@ -455,11 +459,20 @@ public final class TopicStore {
 
     /** Implements {@link StoreAdmin#peekTimed} under the rules of {@link #inspect}. */
     public TimedPage inspectTimed(Selection selection, int maxBytes, long now) {
-        Page page = inspect(selection, maxBytes, now);
+        return withRemainingTimes(inspect(selection, maxBytes, now), now);
+    }
+
+    /** Implements {@link io.distsync.backend.StoreSnapshot#entries}. */
+    TimedPage inspectStored(@Nullable String after, int maxBytes, long now) {
+        Selection range = new Selection.Range("", after, Limits.MAX_PAGE, Selection.Order.ASCENDING);
+        return withRemainingTimes(entriesOutlasting(Long.MIN_VALUE, range, maxBytes), now);
+    }
+
+    private TimedPage withRemainingTimes(Page page, long now) {
         Map<String, Long> remaining = new HashMap<>();
         for (Entry entry : page.entries()) {
             StoredEntry stored = entry.leaseId() == null ? null : table.get(entry.key());
-            if (stored != null) {
+            if (stored != null && stored.deadlineMillis > Math.max(now, nowMillis)) {
                 remaining.put(entry.key(), stored.deadlineMillis - Math.max(now, nowMillis));
             }
         }

@@ -2,6 +2,7 @@ package io.distsync.backend.support;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
@@ -200,5 +201,15 @@ public final class TopicStores {
     /** Returns the state that a snapshot must hold in addition to the {@linkplain TopicStore#image images} of the topics. */
     public Epochs epochs() {
         return Objects.requireNonNull(epochs.get());
+    }
+
+    /**
+     * Implements {@link StoreAdmin#openSnapshot} with the {@linkplain TopicStore#image images} that all topics had at one moment.
+     *
+     * @param now the store's time of that moment
+     * @since 0.3.0
+     */
+    public static StoreSnapshot snapshotOf(Collection<TopicImage> images, long now) {
+        return new ImageSnapshot(images, now);
     }
 }

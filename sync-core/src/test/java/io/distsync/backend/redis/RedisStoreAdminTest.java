@@ -176,8 +176,10 @@ class RedisStoreAdminTest extends DurableRedisTestCase {
     }
 
     @Test
-    void largestCommitWithTheDescribedOptionsTrimsNothing() {
+    void largestCommitTrimsNothingFromATopicOfAnEarlierRelease() {
         IntStream.range(0, 300).forEach(i -> commit(SHORT_LOG, puts(4)));
+        assertThat(describe().options()).isEqualTo(SHORT_LOG);
+        server.call("HDEL", "kv:{t}", "retention");
         TopicDetails trimmed = describe();
         restart(); // an earlier epoch is trimmed exactly
 

@@ -21,6 +21,14 @@ interface AdminStatements {
      */
     record Name(String stored, boolean used) {}
 
+    /**
+     * The start of a snapshot.
+     *
+     * @param dialect runs its calls inside the transaction of the snapshot
+     * @param millis the time of the server
+     */
+    record Moment(Dialect dialect, long millis) {}
+
     /** The result of one step of a purge. */
     enum Purge {
         REFUSED,
@@ -34,6 +42,13 @@ interface AdminStatements {
     Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException;
 
     TimedPage peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
+
+    /** Begins a read-only transaction that sees one snapshot. The caller ends it. */
+    Moment beginSnapshot(Connection connection) throws SQLException;
+
+    /** Implements {@link io.distsync.backend.StoreSnapshot#entries}, from the key {@code low} (inclusive). */
+    TimedPage storedEntries(Connection connection, String topic, String low, int maxBytes, long nowMillis)
+            throws SQLException;
 
     Version positionBefore(Connection connection, String topic, int changes) throws SQLException;
 

@@ -5,6 +5,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StoreAdmin} of a {@link JdbcSyncBackend}. It sees only the topics of the backend's prefix. */
-record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, HeadWriter writer)
+record JdbcAdmin(Database database, JdbcSettings settings, Workers workers, BackgroundReads reads, HeadWriter writer)
         implements StoreAdmin {
 
     @Override
@@ -115,6 +116,11 @@ record JdbcAdmin(JdbcSettings settings, Workers workers, BackgroundReads reads, 
                                     "the log of topic '" + topic + "' is partly purged", failure);
                         })
                         : CompletableFuture.completedFuture(step == AdminStatements.Purge.DONE));
+    }
+
+    @Override
+    public Optional<StoreSnapshot> openSnapshot() {
+        return Optional.of(JdbcSnapshot.open(database, settings));
     }
 
     /** The wait for a turn counts towards the timeout. */

@@ -186,7 +186,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
     @Override
     public Optional<StoreAdmin> admin() {
-        return checked(new JdbcAdmin(settings, workers, backgroundReads, writer));
+        return checked(new JdbcAdmin(database, settings, workers, backgroundReads, writer));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -57,6 +58,35 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             WHERE topic = (SELECT topic FROM head)
             RETURNING (SELECT count(*) FROM trimmed) < @limit@""".replace("@limit@", "512");
 
+    /**
+     * The limits of the server suit short transactions. The new one still frees the snapshot of a reader that has stopped. The other
+     * settings keep a page from sorting its whole topic if the statistics are outdated.
+     */
+    private static final String START_SNAPSHOT = """
+            SELECT @schema@.sync_now(), set_config('idle_in_transaction_session_timeout', '5min', true),
+                set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true),
+                CASE WHEN current_setting('transaction_timeout', true) <> '0'
+                    THEN set_config('transaction_timeout', '0', true) END""";
+
+    /**
+     * Has the rows of {@code sync_peek}. That function reads the clock, so in an old snapshot it would pass over leases that their
+     * holders have renewed since. The length of a payload is known without fetching it.
+     */
+    private static final String STORED_ENTRIES = """
+            SELECT 0 AS number, 'page' AS tag, epoch, revision, link,
+                NULL::bytea AS key, NULL::bytea AS lease, NULL::bytea AS payload, NULL::bigint[] AS sums
+            FROM @schema@.sync_topic WHERE topic = ?
+            UNION ALL
+            SELECT number, CASE WHEN fits THEN 'entry' ELSE 'more' END, epoch, revision, link,
+                key, lease, CASE WHEN fits THEN payload END, ARRAY[deadline - ?]
+            FROM (
+                SELECT *, lag(fits, 1, true) OVER (ORDER BY key) AS needed FROM (
+                    SELECT *, row_number() OVER page AS number,
+                        row_number() OVER page <= @limit@ AND sum(length(payload)) OVER page - length(payload) < ? AS fits
+                    FROM (SELECT * FROM @schema@.sync_entry WHERE topic = ? AND key >= ? ORDER BY key LIMIT @limit@ + 1) e
+                    WINDOW page AS (ORDER BY key ROWS UNBOUNDED PRECEDING)) measured) marked
+            WHERE needed ORDER BY number""".replace("@limit@", Integer.toString(Limits.MAX_PAGE));
+
     @Override
     public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
         return dialect.call(
@@ -84,6 +114,33 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 dialect.callOf("sync_peek", 6),
                 false,
                 arguments -> arguments.text(topic).selection(selection).integer(maxBytes),
+                PostgresAdmin::toPage);
+    }
+
+    @Override
+    public Moment beginSnapshot(Connection connection) throws SQLException {
+        PostgresDialect inside = dialect.insideTransaction();
+        return inside.call(
+                connection,
+                "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " + inSchema(START_SNAPSHOT),
+                false,
+                arguments -> {},
+                row -> new Moment(inside, PostgresDialect.only(row).getLong(1)));
+    }
+
+    @Override
+    public TimedPage storedEntries(Connection connection, String topic, String low, int maxBytes, long nowMillis)
+            throws SQLException {
+        return dialect.call(
+                connection,
+                inSchema(STORED_ENTRIES),
+                false,
+                arguments -> arguments
+                        .text(topic)
+                        .bigint(nowMillis)
+                        .integer(maxBytes)
+                        .text(topic)
+                        .bytes(StoredText.encode(low)),
                 PostgresAdmin::toPage);
     }
 
@@ -151,7 +208,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             throws SQLException {
         return dialect.call(
                 connection,
-                PURGE.replace("@schema@", PostgresSchema.quote(dialect.schema())),
+                inSchema(PURGE),
                 false,
                 arguments -> {
                     arguments.text(topic).bigints(numbers(Stream.of(head)));
@@ -159,6 +216,10 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                     arguments.bigint(idleMillis).bigint(idleMillis);
                 },
                 row -> !row.next() ? Purge.REFUSED : row.getBoolean(1) ? Purge.DONE : Purge.UNFINISHED);
+    }
+
+    private String inSchema(String sql) {
+        return sql.replace("@schema@", PostgresSchema.quote(dialect.schema()));
     }
 
     private static List<Name> toNames(ResultSet rows) throws SQLException {
@@ -194,8 +255,11 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             }
             Entry entry = PostgresReplies.entry(rows);
             entries.add(entry);
-            if (entry.leaseId() != null) {
-                remaining.put(entry.key(), ((Long[]) rows.getArray("sums").getArray())[0]);
+            long millis = entry.leaseId() == null
+                    ? 0
+                    : ((Long[]) rows.getArray("sums").getArray())[0];
+            if (millis > 0) {
+                remaining.put(entry.key(), millis);
             }
         }
         return new TimedPage(new Page(head, entries, false), remaining);

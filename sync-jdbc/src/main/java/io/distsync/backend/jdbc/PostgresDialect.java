@@ -130,6 +130,11 @@ final class PostgresDialect implements Dialect {
         this.sweep = callOf("sync_sweep", 3);
     }
 
+    /** Returns a dialect whose reads neither begin nor end a transaction. */
+    PostgresDialect insideTransaction() {
+        return new PostgresDialect(schema, layout, secondLook, true, pooled);
+    }
+
     Duration secondLook() {
         return secondLook;
     }

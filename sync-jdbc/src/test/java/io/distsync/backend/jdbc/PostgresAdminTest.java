@@ -14,15 +14,24 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.BackupSummary;
+import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -34,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Tests what the conformance suite cannot arrange: transactions, prefixes, privileges and the rows of other topics. */
@@ -77,6 +87,63 @@ class PostgresAdminTest {
                     .containsExactly("a");
             assertThat(answer(admin.listFences("locked", null, 10)).tokens()).isEmpty();
         }
+    }
+
+    @Test
+    void timeStandsStillInASnapshotWhichWaitsForNoTransaction() throws SQLException {
+        commit(backend, "leases", Mutation.put("a", VALUE, LeaseRule.set("id", Duration.ofSeconds(1))));
+        commit(backend, "leases", Mutation.put("b", VALUE, LeaseRule.set("id", Duration.ofSeconds(5))));
+        try (Connection application = store.connect()) {
+            application.setAutoCommit(false);
+            backend.join(application).commit(request("leases", Mutation.put("c", VALUE)));
+            store.execute("UPDATE clock SET now = now + 2000");
+
+            try (StoreSnapshot snapshot = admin.openSnapshot().orElseThrow()) {
+                application.commit();
+                store.execute("UPDATE clock SET now = now + 9000");
+
+                TimedPage all = snapshot.entries("leases", null, 100);
+                assertThat(all.page().entries()).extracting(Entry::key).containsExactly("a", "b");
+                assertThat(all.remainingMillis()).isEqualTo(Map.of("b", 3_000L));
+                assertThat(snapshot.entries("leases", null, 1).page().more()).isTrue();
+                assertThat(snapshot.entries("leases", "a", 1).page().more()).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void backupThatLosesItsConnectionStartsAgainAndLeavesNoTransaction(@TempDir Path directory) throws IOException {
+        String database = server.createDatabase();
+        server.execute(database, "ALTER DATABASE " + database + " SET default_transaction_isolation = 'serializable'");
+        JdbcSyncBackend strict = open(JdbcSyncBackend.builder(server.dataSource(database)));
+        commit(strict, "a", Mutation.put("", Payload.ofBytes(new byte[70_000])));
+        commit(strict, "b", Mutation.put("", VALUE));
+        String snapshots =
+                " FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'";
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            private int writes;
+
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (++writes == 2) {
+                    commit(strict, "c", Mutation.put("", VALUE));
+                    server.execute(database, "SELECT pg_terminate_backend(pid, 60000)" + snapshots);
+                } else if (writes == 3) {
+                    commit(strict, "b", Mutation.put("late", VALUE));
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+
+        SyncBackups.of(strict).backUp(out);
+
+        try (SyncBackend copy = LocalSyncBackend.create()) {
+            Path file = Files.write(directory.resolve("file"), out.toByteArray());
+            assertThat(SyncBackups.of(copy).load(file, topic -> true))
+                    .extracting(BackupSummary::topics, BackupSummary::entries)
+                    .containsExactly(3L, 3L);
+        }
+        server.execute(database, "BEGIN; SET LOCAL lock_timeout = '60s'; LOCK TABLE sync_fence; ROLLBACK");
     }
 
     @Test

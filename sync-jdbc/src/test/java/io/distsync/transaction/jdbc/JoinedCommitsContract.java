@@ -21,6 +21,8 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.event.Aggregates;
@@ -35,6 +37,7 @@ import io.distsync.transaction.SyncTransaction;
 import io.distsync.transaction.jdbc.Bank.Balance;
 import io.distsync.transaction.jdbc.Bank.Booked;
 import io.distsync.version.Version;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -51,6 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The rules of joined commits that hold both in PostgreSQL and in the store of a test. */
 abstract class JoinedCommitsContract {
@@ -501,5 +506,36 @@ abstract class JoinedCommitsContract {
         assertThatIllegalStateException()
                 .isThrownBy(() -> leaked.get(0).send(stock, 1))
                 .withMessageContaining("has ended");
+    }
+
+    @Test
+    @DisplayName("K12: a backup has all of a transaction or nothing of it")
+    void backupHasWholeTransactions(@TempDir Path directory) throws Exception {
+        Consumer<SyncTransaction> order = tx -> {
+            tx.append(events, "orders", Expected.any(), List.of(new Booked(1)));
+            tx.update(stock, n -> n + 1);
+        };
+        commit(order);
+        AtomicInteger remaining = new AtomicInteger(500);
+        Future<?> writer = threads.submit(() -> {
+            while (remaining.decrementAndGet() > 0) {
+                commit(order);
+            }
+        });
+
+        for (int i = 0; i < 5; i++) {
+            Path file = directory.resolve(i + ".backup");
+            SyncBackups.of(backend()).backUp(file);
+            try (SyncBackend copy = LocalSyncBackend.create()) {
+                SyncBackups.of(copy).load(file, topic -> topic.endsWith(stock.name()));
+                try (SyncService restored = SyncService.using(copy);
+                        EventStore<Booked> orders = Bank.open(restored, stock.name())) {
+                    assertThat(orders.read("orders", 0, 1_000))
+                            .hasSize(restored.fetchLatest(stock).orElseThrow().value());
+                }
+            }
+        }
+        remaining.set(0);
+        writer.get();
     }
 }

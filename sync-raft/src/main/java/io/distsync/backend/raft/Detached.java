@@ -3,12 +3,19 @@ package io.distsync.backend.raft;
 import io.distsync.backend.Change;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Entry;
+import io.distsync.backend.FenceListing;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
+import io.distsync.backend.TopicDetails;
+import io.distsync.backend.TopicFilter;
+import io.distsync.backend.TopicListing;
+import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,5 +88,39 @@ final class Detached {
                 change.index(),
                 change.count(),
                 change.headers());
+    }
+
+    /** A snapshot whose results are copies. */
+    record Snapshot(StoreSnapshot shared) implements StoreSnapshot {
+
+        @Override
+        public TopicListing listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
+            return shared.listTopics(filter, cursor, limit);
+        }
+
+        @Override
+        public Optional<TopicDetails> describe(String topic) {
+            return shared.describe(topic);
+        }
+
+        @Override
+        public TimedPage entries(String topic, @Nullable String after, int maxBytes) {
+            return timedPage(shared.entries(topic, after, maxBytes));
+        }
+
+        @Override
+        public FenceListing listFences(String topic, @Nullable String cursor, int limit) {
+            return shared.listFences(topic, cursor, limit);
+        }
+
+        @Override
+        public History history(String topic, Version after, int limit) {
+            return Detached.history(shared.history(topic, after, limit));
+        }
+
+        @Override
+        public void close() {
+            shared.close();
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -14,7 +15,10 @@ import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.raft.internal.state.Format;
+import io.distsync.backend.raft.internal.state.StateSnapshot;
 import io.distsync.backend.support.TopicStore;
+import io.distsync.backend.support.TopicStores;
+import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +119,22 @@ final class RaftStoreAdmin implements StoreAdmin {
                 .thenCompose(supported -> head.isAbsent()
                         ? completedFuture(false)
                         : store.write(new Command.Purge(topic, head, idleMillis))));
+    }
+
+    /** Copies this member's state between two log entries. The other members take no part, so they may run any release. */
+    @Override
+    public Optional<StoreSnapshot> openSnapshot() {
+        try {
+            ReadBarrier.Current current = store.current().toCompletableFuture().get();
+            StateSnapshot state = current.topics().snapshot();
+            long now = Math.max(current.logMillis(), state.logMillis());
+            return Optional.of(new Detached.Snapshot(TopicStores.snapshotOf(state.topics(), now)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new DeadlineExceededException("the wait for a snapshot was interrupted", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        }
     }
 
     /** A member of format 1 would stop at the command. */

@@ -17,9 +17,12 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -108,6 +111,45 @@ class RaftFormatTest {
 
             cluster.restart("a", OLD);
             write(cluster, "a");
+        }
+    }
+
+    @Test
+    @DisplayName("K12: beside a member of 0.2.0, a backup is one moment")
+    void backupBesideAnEarlierReleaseIsOneMoment() throws IOException {
+        try (ProcessCluster cluster = new ProcessCluster(directory, MemberNetwork.direct("a", "b"))) {
+            cluster.start("a", NEW);
+            cluster.start("b", new Release("0.2.0"));
+            cluster.names().forEach(member -> write(cluster, member));
+            List<String> topics = List.of("t1", "t2", "t3");
+            Runnable round = () -> topics.forEach(
+                    topic -> cluster.on("b").send(topic, UUID.randomUUID().toString()));
+            round.run();
+            AtomicBoolean stopped = new AtomicBoolean();
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+                while (!stopped.get()) {
+                    round.run();
+                }
+            });
+
+            for (int i = 0; i < 10; i++) {
+                Path file = directory.resolve(i + ".backup");
+                cluster.on("a").backUp(file.toString());
+                try (SyncBackend copy = LocalSyncBackend.create()) {
+                    SyncBackups.of(copy).load(file, topics::contains);
+                    List<Long> rounds = topics.stream()
+                            .map(topic -> copy.read(topic, Selection.none())
+                                    .toCompletableFuture()
+                                    .join()
+                                    .head()
+                                    .revision())
+                            .toList();
+                    assertThat(rounds).isSortedAccordingTo(Comparator.reverseOrder());
+                    assertThat(rounds.get(2)).isPositive().isGreaterThanOrEqualTo(rounds.get(0) - 1);
+                }
+            }
+            stopped.set(true);
+            writer.exceptionally(timeout -> null).join(); // A failed call ends the rounds, so their order still holds.
         }
     }
 

@@ -23,6 +23,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,6 +68,7 @@ final class TestStore implements AutoCloseable {
                     try {
                         return switch (method.getName()) {
                             case "close" -> closes.incrementAndGet();
+                            case "openSnapshot" -> Optional.empty(); // The reads of a snapshot would bypass the hook.
                             case "unwrap" -> self;
                             case "info" -> BackendInfo.of("test");
                             case "admin" -> memory.admin().map(admin -> proxy(StoreAdmin.class, admin));

@@ -29,12 +29,25 @@ public final class AdminReplies {
         Version oldest = Replies.version(reply, 2);
         long idleMillis = Replies.number(reply, 6);
         TopicOptions options = new TopicOptions(
-                retention(oldest, head), Replies.number(reply, 7) == 1, idleMillis > 0 ? idleMillis : Long.MAX_VALUE);
+                parseRetention(Replies.text(reply, 8)).orElseGet(() -> retention(oldest, head)),
+                Replies.number(reply, 7) == 1,
+                idleMillis > 0 ? idleMillis : Long.MAX_VALUE);
         return Optional.of(new TopicDetails(
                 head, oldest, Replies.number(reply, 3), Replies.number(reply, 4), Replies.number(reply, 5), options));
     }
 
-    /** Redis does not store the retention. This one keeps the present log even after the largest commit. */
+    private static Optional<Retention> parseRetention(String stored) {
+        String[] numbers = stored.split(" ", 2);
+        try {
+            long changes = Long.parseLong(numbers[0]);
+            return Optional.of(new Retention(
+                    changes == 0 ? Long.MAX_VALUE : changes, numbers.length > 1 ? Long.parseLong(numbers[1]) : 0));
+        } catch (IllegalArgumentException missingOrDamaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** Earlier releases do not store the retention. This one keeps the present log even after the largest commit. */
     private static Retention retention(Version oldest, Version head) {
         return oldest.revision() == 0
                 ? Retention.everything()

@@ -7,6 +7,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
+import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.error.RejectedException;
@@ -34,7 +35,11 @@ public final class LoadScript {
                 VersionEncoding.bytes(part.position()),
                 VersionEncoding.bytes(part.head())));
         addList(arguments, log(part).stream());
-        addList(arguments, part.entries().stream().flatMap(entry -> fields(entry, part.leaseOf(entry))));
+        addList(
+                arguments,
+                Stream.concat(
+                        part.entries().stream().flatMap(entry -> fields(entry, part.leaseOf(entry))),
+                        retention(part.options())));
         addList(arguments, named(part.entries().stream().map(Entry::key)).flatMap(key -> Stream.of(ascii(0), key)));
         addList(
                 arguments,
@@ -49,6 +54,11 @@ public final class LoadScript {
                         .flatMap(fence ->
                                 Stream.of(field('f', fence.getKey()), VersionEncoding.bytes(fence.getValue()))));
         return arguments.toArray(byte[][]::new);
+    }
+
+    private static Stream<byte[]> retention(TopicOptions options) {
+        long age = options.retention().ageMillis();
+        return Stream.of(ascii("retention"), ascii(ScriptArguments.retained(options) + (age > 0 ? " " + age : "")));
     }
 
     private static void checkSize(TopicPart part, int maxPayloadBytes) {

@@ -24,11 +24,13 @@ end
 local kv, stream, young, names, request, sumKey = KEYS[1], KEYS[2], KEYS[3], KEYS[6], ARGV[2], ARGV[9]
 local find, format, match, sub, unpack = string.find, string.format, string.match, string.sub, unpack
 
-local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. sumKey, 'p' .. sumKey)
+local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. sumKey, 'p' .. sumKey, 'retention')
 local head, sumVersion = stored[1], stored[3]
 local horizon, generation = match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ %d+ 0 %d$')
 if not head or not horizon or not sumVersion or find(sumVersion, ' ') or not match(stored[4] or '', '^%d+$') then
   return {'G'} -- the topic has another incarnation or an idle time, or the sum is missing, leased or malformed
+elseif stored[5] ~= ARGV[6] then
+  return {'G'} -- the topic has another retention
 end
 -- @include admit
 

@@ -279,6 +279,10 @@ if effective > 0 then
   local epoch, first, effects, sumList = text(S.epoch), text(S.first), reply[4], concat(sums, ',')
   -- @include receipt
   redis.call('HSET', S.young, '', PRESENT, request, receipt)
+  local retention = S.age > 0 and ARGV[6] .. ' ' .. ARGV[7] or ARGV[6]
+  if retention ~= S.retention then
+    redis.call('HSET', S.kv, 'retention', retention)
+  end
   trim()
 end
 if next(fences) then

@@ -1,7 +1,8 @@
 -- Describes a topic, in a time that does not depend on its size. This script starts with topic.lua.
 --
 -- Reply    D(etails), and unless the topic has neither a change nor a fence: head, oldest readable position, number of
---          entries, bytes (-1: unknown), longest time to live, idle time (0: never), 1 if the log has payloads
+--          entries, bytes (-1: unknown), longest time to live, idle time (0: never), 1 if the log has payloads,
+--          the field `retention` (empty: unknown)
 
 local SAMPLED_COMMITS, SAMPLED_LEASES, SAMPLED_ELEMENTS = 8, 16, 100
 
@@ -57,4 +58,5 @@ end
 
 local entries = redis.call('ZCARD', S.names) + (entryOf('').exists and 1 or 0)
 local logStart = oldest and match(oldest[2][2], '^%a+ %x+ %S+ %d+ (%S+)') or S.head
-return {'D', S.head, logStart, entries, bytes(), longestLease(), S.idle, logsPayloads() and 1 or 0}
+return {'D', S.head, logStart, entries, bytes(), longestLease(), S.idle, logsPayloads() and 1 or 0,
+  S.retention or ''}

@@ -3,7 +3,7 @@
 -- ARGV[2..]  index of the part, 1 for the last part, idle time in ms (0: never), position, head after the part
 --            seven lists in MessagePack, because hosted services limit the number of arguments:
 --              for each commit: stream id, log record before its time, log record after its time
---              the fields and values of the entries; the score and key of each for the name index
+--              the fields and values of the entries and of `retention`; the score and key of each entry for the name index
 --              for each entry and each removed entry: key, time to live (0: no lease), 1 if the lease is fixed
 --              the fields of the removed entries; their keys
 --              the fields and tokens of the fences

@@ -23,14 +23,14 @@ end
 local kv, stream, young, request, operations = KEYS[1], KEYS[2], KEYS[3], ARGV[2], ARGV[7]
 local format, match, sub = string.format, string.match, string.sub
 
-local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. ARGV[10])
+local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. ARGV[10], 'retention')
 local head = stored[1]
 if not head or not stored[2] then
   return {'G'}
 end
 local horizon, generation = match(stored[2], '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ %d+ 0 %d$')
-if not horizon then
-  return {'G'} -- the topic has another incarnation or an idle time
+if not horizon or stored[4] ~= ARGV[6] then
+  return {'G'} -- the topic has another incarnation, another retention or an idle time
 end
 -- @include admit
 

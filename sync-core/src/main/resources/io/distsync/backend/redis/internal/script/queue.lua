@@ -28,21 +28,21 @@ local restAt = putsAt + 3 * puts
 
 local stored
 if deletions == 0 then
-  stored = redis.pcall('HMGET', kv, 'head', 'info')
+  stored = redis.pcall('HMGET', kv, 'head', 'info', 'retention')
 elseif deletions == 1 then
-  stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. ARGV[9])
+  stored = redis.pcall('HMGET', kv, 'head', 'info', 'retention', 'v' .. ARGV[9])
 else
   local fields = {}
   for i = 1, deletions do
     fields[i] = 'v' .. ARGV[7 + 2 * i]
   end
-  stored = redis.pcall('HMGET', kv, 'head', 'info', unpack(fields))
+  stored = redis.pcall('HMGET', kv, 'head', 'info', 'retention', unpack(fields))
 end
 local head = stored[1]
 local horizon, generation, longestTtl, idle =
   match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ (%d+) (%d+) %d$')
-if not head or idle ~= ARGV[7] then
-  return {'G'} -- the topic is missing, or has another incarnation or another idle time
+if not head or idle ~= ARGV[7] or stored[3] ~= ARGV[6] then
+  return {'G'} -- the topic is missing, or has another incarnation, retention or idle time
 end
 -- @include admit
 
@@ -91,7 +91,7 @@ end
 
 -- The only holder leaves the queue of a lock.
 if plainLock and operations == 'D' and earliest[1] == ARGV[9] and not earliest[3]
-  and string.find(stored[3] or '', ARGV[10], 1, true) == 1 and redis.pcall('ZCARD', KEYS[6]) == 1 then
+  and string.find(stored[4] or '', ARGV[10], 1, true) == 1 and redis.pcall('ZCARD', KEYS[6]) == 1 then
   local key, due = ARGV[9], now + idle
   local replaced, body1, body2, body3 = ARGV[10], '\146', cmsgpack.pack(key), '\160'
   -- @include append
@@ -108,7 +108,7 @@ end
 -- Checks the deletions and puts, and collects the body of the log record.
 local contents, replaced, deleted = {'', ''}, nil, {}
 for i = 1, deletions do
-  local key, expected, field = ARGV[7 + 2 * i], ARGV[8 + 2 * i], stored[2 + i] or ''
+  local key, expected, field = ARGV[7 + 2 * i], ARGV[8 + 2 * i], stored[3 + i] or ''
   if field ~= expected and not (earliest[2] and sub(field, 1, #expected + 1) == expected .. ' ') then
     return {'G'} -- the check fails, or the lease index is lost
   end

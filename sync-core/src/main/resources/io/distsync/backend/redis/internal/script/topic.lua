@@ -23,8 +23,8 @@ local S = {
   outbox = KEYS[10], ownIncarnation = '@incarnation@', epoch = 0, revision = 0, head = '', epochPrefix = '',
   incarnation = '@incarnation@', horizon = '0-0', generation = 0, grace = 0, graceIncarnation = '@incarnation@',
   longestTtl = 0, idle = 0, fenced = '0', missing = false, infoChanged = false, entries = {}, changed = {},
-  payloads = true, retained = 0, age = 0, epochChecked = false, known = 0, serverReplaced = false, count = 0,
-  first = 0, before = '', hex = '@hex@', numberLimit = 9007199254740992}
+  payloads = true, retention = false, retained = 0, age = 0, epochChecked = false, known = 0,
+  serverReplaced = false, count = 0, first = 0, before = '', hex = '@hex@', numberLimit = 9007199254740992}
 local format, match, concat = string.format, string.match, table.concat
 
 local function text(number)
@@ -38,7 +38,7 @@ end
 local clock = redis.call('TIME')
 S.now = clock[1] * 1000 + math.floor(clock[2] / 1000)
 
-local stored = redis.pcall('HMGET', S.kv, 'head', 'info')
+local stored = redis.pcall('HMGET', S.kv, 'head', 'info', 'retention')
 if stored.err then
   return typeErrorReply(S.kv, 'hash')
 end
@@ -54,6 +54,9 @@ end
 --   fenced            whether the topic has fences
 -- The field `restart` holds `grace` and the start of that grace period. Earlier releases change only `info`, so the
 -- start counts only while both fields agree.
+-- The field `retention` holds the retained changes of the latest commit (0: all), and its retained age if it has one.
+-- Earlier releases do not write it.
+S.retention = stored[1] and stored[2] and stored[3]
 S.missing = not (stored[1] and stored[2])
 S.infoChanged = S.missing
 if not S.missing then

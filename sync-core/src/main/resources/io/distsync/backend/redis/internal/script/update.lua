@@ -20,11 +20,11 @@ if not kv then
 end
 local request, assumed, version, id, value, keepFrom = ARGV[2], ARGV[7], ARGV[8], ARGV[9], ARGV[12], ARGV[14]
 
-local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v')
+local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v', 'retention')
 local head, found = stored[1], stored[3]
 local horizon, generation = match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ %d+ 0 %d$')
-if not (head and horizon and found) then
-  return {'G'} -- the state is absent, or the topic has another incarnation or an idle time
+if not (head and horizon and found) or stored[4] ~= ARGV[6] then
+  return {'G'} -- the state is absent, or the topic has another incarnation, another retention or an idle time
 end
 
 if found ~= assumed or head ~= assumed then
