@@ -77,6 +77,17 @@ final class BackupFile implements AutoCloseable {
         }
     }
 
+    /** Passes the same items to the action, each with the name of its topic. */
+    void forEachTopicItem(Manifest verified, BiConsumer<String, Item> action) throws IOException {
+        String[] topic = {""};
+        forEachItem(verified, (item, position) -> {
+            if (item instanceof Item.Start start) {
+                topic[0] = start.topic();
+            }
+            action.accept(topic[0], item);
+        });
+    }
+
     @Override
     public void close() throws IOException {
         channel.close();

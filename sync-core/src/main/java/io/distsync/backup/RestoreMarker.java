@@ -17,11 +17,14 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of the topic that records a restore. Its entry {@code state} holds a text such as {@code "unfinished 1 ID 1048576"}: the
  * state, the layout of the parts, the id of the backup and the size of a part. Its leased entry {@code importer} selects one node.
+ * Each entry {@code replace/TOPIC} names a topic that the restore replaces instead of loading it.
  *
  * @param backup the id of the backup, or {@code null} if no restore has started
  * @param version the version of the entry {@code state}
@@ -49,6 +53,7 @@ record RestoreMarker(
 
     private static final String STATE = "state";
     private static final String IMPORTER = "importer";
+    private static final String REPLACE = "replace/";
     private static final Pattern TEXT =
             Pattern.compile("\"(unfinished|complete) 1 ([0-9a-f-]{36}) ([1-9][0-9]{0,8})\"");
 
@@ -94,6 +99,30 @@ record RestoreMarker(
                 state == RestoreState.NONE
                         ? List.of(put("unfinished", id, PartLoader.partBytes(store)), lease)
                         : List.of(lease));
+    }
+
+    /** Stores the topics to replace, unless the restore has started. A node that takes over could not tell them from loaded ones. */
+    void planReplacement(StoreRequests store, Set<String> topics) {
+        for (String topic : topics) {
+            commit(store, List.of(Check.absent(STATE)), List.of(Mutation.put(REPLACE + topic, quoted(""))));
+        }
+    }
+
+    static Set<String> readReplaced(StoreRequests store) {
+        Set<String> topics = new TreeSet<>();
+        String after = null;
+        Page page;
+        do {
+            page = store.peek(
+                    TOPIC,
+                    new Selection.Range(REPLACE, after, Limits.MAX_PAGE, Selection.Order.ASCENDING),
+                    StoreAccess.PAGE_BYTES);
+            for (Entry entry : page.entries()) {
+                after = entry.key();
+                topics.add(after.substring(REPLACE.length()));
+            }
+        } while (page.more());
+        return topics;
     }
 
     /** Tries to complete the restore. The next read shows the result. */

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +32,15 @@ final class RestoreRun {
     private static final long RENEWAL_NANOS = RestoreMarker.LEASE.toNanos() / 5;
     private static final int PASSES = 3;
 
+    /** The default leases of a killed node end within this time. */
+    private static final Duration HOLDER_WAIT = Duration.ofMinutes(1);
+
     private final StoreRequests store;
     private final BackupOrigin origin;
     private final RestoreOptions options;
     private final ProgressReporter progress;
     private final String leaseId = UUID.randomUUID().toString();
+    private boolean replacesBookkeeping;
     private boolean mayHaveWritten;
     private long renewedNanos;
 
@@ -43,6 +49,11 @@ final class RestoreRun {
         this.origin = origin;
         this.options = options;
         this.progress = progress;
+    }
+
+    RestoreRun replacingBookkeeping() {
+        replacesBookkeeping = true;
+        return this;
     }
 
     RestoreOutcome run(Path path) throws IOException {
@@ -123,7 +134,7 @@ final class RestoreRun {
                 }
                 progress.report(new BackupProgress(Phase.WAITING_FOR_NODE, 0, 0, summary.fileBytes()));
                 store.pause(POLL_INTERVAL);
-            } else if (marker.state() == RestoreState.UNFINISHED || isStillEmpty(target)) {
+            } else if (marker.state() == RestoreState.UNFINISHED || prepare(target, marker)) {
                 // A store that cannot restore refuses this request before it has a marker.
                 // A store in memory would also visit all topics for each higher epoch that it loads.
                 raiseEpoch(summary);
@@ -134,15 +145,38 @@ final class RestoreRun {
     }
 
     /** Returns false if the topics that the check has found belong to a restore that has just started. */
-    private boolean isStillEmpty(TargetCheck target) throws IOException {
+    private boolean prepare(TargetCheck target, RestoreMarker marker) throws IOException {
         try {
-            target.requireEmpty();
+            Set<String> bookkeeping = target.findBookkeeping();
+            if (!bookkeeping.isEmpty() && !replacesBookkeeping) {
+                throw target.notEmpty(
+                        bookkeeping.iterator().next(),
+                        ". The store has only the bookkeeping of idle nodes;"
+                                + " to replace it, stop all nodes and set sync.restore.replace-bookkeeping=true");
+            }
+            if (replacesBookkeeping) {
+                awaitStoppedNodes(target.manifest().summary().fileBytes());
+                marker.planReplacement(store, target.findBookkeeping()); // A stopping node may have written more.
+            }
             return true;
         } catch (RejectedException e) {
             if (RestoreMarker.read(store).state() == RestoreState.NONE) {
                 throw e;
             }
             return false;
+        }
+    }
+
+    private void awaitStoppedNodes(long fileBytes) {
+        long endNanos = store.time().nanos() + HOLDER_WAIT.toNanos();
+        for (List<String> held = Bookkeeping.heldTopics(store); !held.isEmpty(); held = Bookkeeping.heldTopics(store)) {
+            if (store.time().nanos() - endNanos >= 0
+                    || RestoreMarker.read(store).state() != RestoreState.NONE) {
+                throw new RejectedException("a node still holds a lease in topic '" + held.get(0)
+                        + "'; stop all nodes, and wait until their leases have ended");
+            }
+            progress.report(new BackupProgress(Phase.WAITING_FOR_LEASES, 0, 0, fileBytes));
+            store.pause(Duration.ofSeconds(1));
         }
     }
 
@@ -164,13 +198,19 @@ final class RestoreRun {
                         options.leaseWait() != null || leaseWait.isZero()
                                 ? ""
                                 : "; topic '" + manifest.longestLease().topic() + "' had the longest one");
+        Set<String> replaced = RestoreMarker.readReplaced(store);
         // Release 0.2.0 copies the history like any other topic.
-        PartLoader loader =
-                new PartLoader(store, file, manifest, marker.partBytes(), topic -> !topic.equals(BackupHistory.TOPIC));
+        PartLoader loader = new PartLoader(
+                store,
+                file,
+                manifest,
+                marker.partBytes(),
+                topic -> !topic.equals(BackupHistory.TOPIC) && !replaced.contains(topic));
         for (int pass = 1; ; pass++) {
             try {
                 loader.load(position -> step(Phase.LOADING, position, summary));
                 awaitLeases(leasesEndNanos, summary);
+                replace(replaced, file, manifest);
                 loader.audit(position -> step(Phase.CONFIRMING, position, summary));
                 raiseEpoch(summary);
                 marker.complete(store);
@@ -187,6 +227,15 @@ final class RestoreRun {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** Unlike a part, a late commit would do harm. The importer therefore confirms its lease after each read. */
+    private void replace(Set<String> topics, BackupFile file, Manifest manifest) throws IOException {
+        if (!topics.isEmpty()) {
+            SavedTopics saved = new SavedTopics(
+                    file, manifest, topics, position -> step(Phase.LOADING, position, manifest.summary()));
+            Bookkeeping.replace(topics, saved, new CheckedWrites(store, this::renew), PartLoader.partBytes(store));
         }
     }
 
@@ -211,13 +260,16 @@ final class RestoreRun {
     }
 
     private void step(Phase phase, BackupFile.Position position, BackupSummary summary) {
-        long now = store.time().nanos();
-        if (now - renewedNanos >= RENEWAL_NANOS) {
-            renewedNanos = now;
-            if (!RestoreMarker.renew(store, leaseId)) {
-                throw new OvertakenException("the lease of the importer has ended");
-            }
+        if (store.time().nanos() - renewedNanos >= RENEWAL_NANOS) {
+            renew();
         }
         progress.report(new BackupProgress(phase, position.topics(), position.bytes(), summary.fileBytes()));
+    }
+
+    private void renew() {
+        renewedNanos = store.time().nanos();
+        if (!RestoreMarker.renew(store, leaseId)) {
+            throw new OvertakenException("the lease of the importer has ended");
+        }
     }
 }

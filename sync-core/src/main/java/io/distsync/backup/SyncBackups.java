@@ -2,6 +2,8 @@ package io.distsync.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.distsync.Topic;
+import io.distsync.admin.ResourceKind;
 import io.distsync.backend.SyncBackend;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
@@ -26,8 +28,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -279,6 +283,38 @@ public final class SyncBackups {
         try (StoreRequests store = connect()) {
             return new RestoreRun(store, origin, options, new ProgressReporter(listener, time)).run(file);
         }
+    }
+
+    /**
+     * Restores a file as {@link #restore} does, into a store that idle nodes have used after it lost its data. The records of jobs,
+     * projections and shards, read models, marks on instances and the audit trail return to the backup. They receive new versions, and no
+     * fence is lowered. Stop all nodes first.
+     *
+     * @throws RejectedException also if a node still holds a lease after one minute. A store with a state, an entry, a counter, an event or
+     *     configuration is still refused
+     * @since 0.3.0
+     */
+    public RestoreOutcome restoreReplacingBookkeeping(Path file, RestoreOptions options) throws IOException {
+        requireNonNull(file, "file");
+        requireNonNull(options, "options");
+        try (StoreRequests store = connect()) {
+            return new RestoreRun(store, origin, options, new ProgressReporter(listener, time))
+                    .replacingBookkeeping()
+                    .run(file);
+        }
+    }
+
+    /**
+     * Returns the kind {@code imports}, whose actions bring a state, a map or a counter from a backup into the running store. They use
+     * ordinary checked commits, which never lower a whole number or a fence. Finding a resource and each action read the whole file.
+     *
+     * @param directory contains the files, whose names end with {@code .backup}
+     * @param definitions returns the definition of a topic, if this node knows it. An import refuses values of another type
+     * @since 0.3.0
+     */
+    public ResourceKind inventory(Path directory, Function<String, Optional<Topic<?>>> definitions) {
+        return new ImportInventory(
+                directory.toAbsolutePath(), this::connect, origin, codec, requireNonNull(definitions, "definitions"));
     }
 
     /** Reads whether the store comes from a restore, with one request. A node must not use a store with an unfinished restore. */

@@ -6,8 +6,11 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.version.Limits;
 import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Refuses a store that cannot take a backup. It only reads. */
 record TargetCheck(StoreRequests store, BackupFile file, Manifest manifest) {
@@ -27,22 +30,43 @@ record TargetCheck(StoreRequests store, BackupFile file, Manifest manifest) {
         }
     }
 
-    /** Accepts the topics that a node leaves by starting, unless the file has a topic of the same name. */
-    void requireEmpty() throws IOException {
+    /**
+     * Returns the topics that are in the way, but hold no data. Topics with only leases are not in the way, unless the file has a topic of
+     * the same name.
+     *
+     * @throws RejectedException if the store has data
+     */
+    Set<String> findBookkeeping() throws IOException {
         Rules rules = Rules.load();
         NameSet existing = new NameSet();
+        Set<String> found = new TreeSet<>();
         store.forEachTopic("", topic -> {
             if (!rules.isTransient(topic) && existing.add(topic) && hasLastingState(topic)) {
-                throw notEmpty(topic);
+                found.add(requireNoData(topic));
             }
         });
         if (!existing.isEmpty()) {
-            file.forEachItem(manifest, (item, position) -> {
-                if (item instanceof Item.Start start && existing.contains(start.topic())) {
-                    throw notEmpty(start.topic());
+            file.forEachTopicItem(manifest, (topic, item) -> {
+                if (item instanceof Item.Start && existing.contains(topic)) {
+                    found.add(requireNoData(topic));
+                } else if (item instanceof Item.Logged && found.contains(topic) && !Bookkeeping.includes(topic)) {
+                    throw notEmpty(topic, ", because the file has the log of that topic");
                 }
             });
         }
+        return found;
+    }
+
+    /** An idle node also leaves topics of the application without entries, for example when a shard raises its fence. */
+    private String requireNoData(String topic) {
+        if (Bookkeeping.includes(topic)
+                || (OwnerDeclarations.ownerOf(topic).isEmpty()
+                        && store.peek(topic, Selection.first("", 1), 1)
+                                .entries()
+                                .isEmpty())) {
+            return topic;
+        }
+        throw notEmpty(topic, "");
     }
 
     private boolean hasLastingState(String topic) {
@@ -54,8 +78,8 @@ record TargetCheck(StoreRequests store, BackupFile file, Manifest manifest) {
                 || fences.next() != null;
     }
 
-    private RejectedException notEmpty(String topic) {
-        return new RejectedException(
-                "the store already has topic '" + topic + "', but a restore of " + file + " needs an empty store");
+    RejectedException notEmpty(String topic, String remedy) {
+        return new RejectedException("the store already has topic '" + topic + "', but a restore of " + file
+                + " needs an empty store" + remedy);
     }
 }

@@ -13,6 +13,7 @@ import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,5 +71,12 @@ abstract class BackupTestBase {
         from.fill("journal", PERMANENT, 1_100, "3");
         from.write("journal", PERMANENT, List.of(Mutation.delete(key(0)), leased("session", Duration.ofSeconds(5))));
         from.fence("fences", "a", new Version(8, 9, 0));
+    }
+
+    /** Returns the entries of a topic in the target, each as {@code key=value}. */
+    final List<String> values(String topic) {
+        return to.entries(topic).stream()
+                .map(entry -> entry.key() + "=" + new String(entry.payload().bytes(), StandardCharsets.UTF_8))
+                .toList();
     }
 }

@@ -181,4 +181,21 @@ class DetectedLossTest extends BackupTestBase {
 
         assertThat(witnesses()).hasSize(1).isEqualTo(before);
     }
+
+    @Test
+    void aBackupOrARestoreMakesEvenAnIdleNodeAWitness() throws IOException {
+        from.write("state", DirectStore.put("", "1"));
+        watch.start();
+        backUp(source);
+        restore(target);
+        try (SyncService idle = SyncService.using(target);
+                LossWatch restored = new LossWatch(idle, "b", time, new VirtualTime())) {
+            restored.check();
+            source.clear(topic -> true);
+            target.clear(topic -> true);
+
+            assertThat(watch.check()).isPresent();
+            assertThat(restored.check()).isPresent();
+        }
+    }
 }

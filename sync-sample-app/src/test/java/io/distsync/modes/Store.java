@@ -8,9 +8,11 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 
 /** An empty store of one mode, with the arguments that connect a node to it. */
 final class Store implements AutoCloseable {
@@ -28,6 +30,7 @@ final class Store implements AutoCloseable {
     private final List<Runnable> closing = new ArrayList<>();
     private int port;
     private String database = "";
+    private Runnable loss = () -> {};
 
     Store(Mode mode, Path parent) throws IOException {
         this.mode = mode;
@@ -37,6 +40,10 @@ final class Store implements AutoCloseable {
             RedisServer redis = RedisServer.start(Durability.NONE);
             closing.add(redis::close);
             port = redis.port();
+            loss = () -> {
+                redis.kill();
+                redis.start();
+            };
         }
         if (mode == Mode.KAFKA) {
             EmbeddedKafka kafka = EmbeddedKafka.launch();
@@ -46,6 +53,18 @@ final class Store implements AutoCloseable {
         if (mode == Mode.JDBC) {
             database = PostgresServer.shared().createDatabase();
             port = PostgresServer.shared().port();
+            loss = () -> {
+                PostgresServer server = PostgresServer.shared();
+                String tables = server.query(
+                        database,
+                        "SELECT string_agg(tablename, ',') FROM pg_tables WHERE starts_with(tablename, 'sync_')");
+                // The command can lose a deadlock with a node.
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .ignoreExceptions()
+                        .untilAsserted(
+                                () -> server.execute(database, "TRUNCATE " + tables + "; SELECT sync_initialize()"));
+            };
         }
     }
 
@@ -56,6 +75,11 @@ final class Store implements AutoCloseable {
                     .map(node -> node + "=127.0.0.1:" + Ports.free())
                     .collect(Collectors.joining(",", "--sync.raft.members=", "")));
         }
+    }
+
+    /** Empties the server under its running nodes. */
+    void loseEverything() {
+        loss.run();
     }
 
     /** Returns the port of the server, which Raft mode does not have. */

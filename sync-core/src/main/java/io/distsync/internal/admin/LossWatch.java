@@ -56,6 +56,7 @@ public final class LossWatch implements AutoCloseable {
     private volatile @Nullable Witness witness;
     private volatile @Nullable Loss unrecorded;
     private volatile @Nullable Loss recorded;
+    private volatile boolean backedUp;
     private volatile boolean closed;
 
     /** @param scheduler a scheduler that may block. This watch closes it */
@@ -73,7 +74,12 @@ public final class LossWatch implements AutoCloseable {
         LossWatch watch = RUNNING.get(backend.unwrap());
         return watch == null
                 ? Loss.read(admin).thenApply(page -> Loss.in(page).filter(Loss::isOpen))
-                : CompletableFuture.supplyAsync(watch::check, Runnable::run);
+                : CompletableFuture.supplyAsync(watch::checkForBackup, Runnable::run);
+    }
+
+    private Optional<Loss> checkForBackup() {
+        backedUp = true;
+        return check();
     }
 
     /** Checks the store now, and returns its unacknowledged loss. */
@@ -90,10 +96,10 @@ public final class LossWatch implements AutoCloseable {
             witness = stored.stream().min(Comparator.comparing(Witness::name)).orElse(null);
             Version head = record();
             checked = time.instant();
+            boolean isRestored = head.revision() > 0;
+            boolean hasData = activity != 0 || known != null || backedUp || isRestored;
             // One node at a time is enough to raise the witness, and an idle cluster writes nothing.
-            if (witness == null
-                    ? activity != 0 || known != null
-                    : activity != witnessedActivity && witness.equals(known)) {
+            if (witness == null ? hasData : activity != witnessedActivity && witness.equals(known)) {
                 raiseWitness(head, activity);
             }
             return current();

@@ -18,7 +18,9 @@ public final class Rewinds {
     public static void onReset(SyncBackend backend, String topic, Version from, Version to) {
         if (to.revision() < from.revision() || (to.revision() == from.revision() && to.link() != from.link())) {
             BY_BACKEND.putIfAbsent(
-                    backend.unwrap(), "topic '" + topic + "' went back from version " + from + " to " + to);
+                    backend.unwrap(),
+                    "topic '" + topic + "' went back from version " + from + " to " + to
+                            + (to.revision() == 0 ? ", unless it was removed while this node was disconnected" : ""));
         }
     }
 

@@ -56,7 +56,7 @@ class CoordinationRunbookTest {
 
     private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Pattern CURL = Pattern.compile(
-            "curl '?localhost:8080([^'\\s]+)'?(?: -H 'Content-Type: application/json' \\\\\\s+-d '([^']+)')?");
+            "curl \\S+ '?localhost:8080([^'\\s]+)'?(?: -H 'Content-Type: application/json' \\\\\\s+-d '([^']+)')?");
 
     private static final HttpClient client = HttpClient.newHttpClient();
     private static ConfigurableApplicationContext node;

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class RunbookRequests {
 
     private static final Pattern CURL = Pattern.compile(
-            "^ *curl '?localhost:8080(/actuator/syncadmin[^ '\\n]*)'?(?:.* -d '(.*)'|.*)$", Pattern.MULTILINE);
+            "^ *curl \\S+ '?localhost:8080(/actuator/syncadmin[^ '\\n]*)'?(?:.* -d '(.*)'|.*)$", Pattern.MULTILINE);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final String origin;

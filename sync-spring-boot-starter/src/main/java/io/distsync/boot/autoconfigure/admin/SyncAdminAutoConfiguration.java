@@ -3,7 +3,9 @@ package io.distsync.boot.autoconfigure.admin;
 import io.distsync.admin.ResourceKind;
 import io.distsync.admin.SyncAdmin;
 import io.distsync.admin.TopicInventory;
+import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.internal.ProcessName;
@@ -14,6 +16,7 @@ import io.distsync.internal.node.LossInventory;
 import io.distsync.internal.node.NodeInventory;
 import io.distsync.internal.node.StoredNode;
 import io.distsync.time.TimeSource;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
@@ -40,6 +43,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(ActiveService.class)
 public final class SyncAdminAutoConfiguration {
 
+    private static final String IMPORT_DIRECTORY = "sync.restore.directory";
+
     @Bean
     @ConditionalOnMissingBean
     SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
@@ -64,6 +69,20 @@ public final class SyncAdminAutoConfiguration {
     @Bean
     ResourceKind syncTopicInventory(ActiveService active, ApplicationContext context) {
         return TopicInventory.of(active.service(), new DeclaredTypes(context));
+    }
+
+    @Bean
+    @ConditionalOnProperty(IMPORT_DIRECTORY)
+    ResourceKind syncImportInventory(ActiveService active, SyncBackups backups, ApplicationContext context) {
+        String directory = context.getEnvironment().getRequiredProperty(IMPORT_DIRECTORY);
+        if (directory.isBlank()) {
+            throw new InvalidSyncPropertyException(IMPORT_DIRECTORY, directory, "must be a path");
+        }
+        DeclaredTypes declared = new DeclaredTypes(context);
+        return backups.withTimeout(active.service().timeout())
+                .inventory(
+                        Path.of(directory),
+                        topic -> active.service().findTopic(topic).or(() -> declared.apply(topic)));
     }
 
     /** It is declared here, because the auto-configuration for events applies only on a node with an event store. */

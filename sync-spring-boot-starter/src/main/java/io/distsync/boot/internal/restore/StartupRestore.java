@@ -95,7 +95,12 @@ public final class StartupRestore {
         ShutdownInterrupt shutdown = ShutdownInterrupt.ofCurrentThread();
         try (shutdown) {
             RestoreOptions options = new RestoreOptions(properties.minimumEpoch(), properties.leaseWait());
-            if (backups.restore(file, options) == RestoreOutcome.ALREADY_COMPLETE) {
+            RestoreOutcome outcome = Binder.get(environment)
+                            .bind("sync.restore.replace-bookkeeping", Boolean.class)
+                            .orElse(false)
+                    ? backups.restoreReplacingBookkeeping(file, options)
+                    : backups.restore(file, options);
+            if (outcome == RestoreOutcome.ALREADY_COMPLETE) {
                 reportNotRepeated(backend);
             } else if (backend.info().serializes()) { // A store of objects is empty at every start.
                 Disagreements.of(backend)

@@ -213,7 +213,7 @@ class BackupEndpointTest {
         start(OPEN);
         String curl = Repository.read("docs/operations/backup.md")
                 .lines()
-                .filter(line -> line.strip().startsWith("curl --fail"))
+                .filter(line -> line.strip().startsWith("curl "))
                 .findFirst()
                 .orElseThrow()
                 .replace(
@@ -238,7 +238,7 @@ class BackupEndpointTest {
     }
 
     private int shell(String line) throws IOException, InterruptedException {
-        return new ProcessBuilder("sh", "-c", line)
+        return new ProcessBuilder("bash", "-c", line)
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()

@@ -4,18 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.boot.autoconfigure.console.Visitor.Session;
-import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.Closeable;
 import java.io.File;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +21,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,26 +56,6 @@ class ConsoleDeploymentTest {
                 withWebFlux(classPath()), managementPort(), secured(ConsoleApplication.ReactiveForm.class), REACTIVE);
 
         assertFormLogin();
-    }
-
-    @Test
-    @FullBuildTest
-    void curlCommandsOfTheRunbookPassTheCsrfProtection(@TempDir Path directory) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/curl")), "curl is not installed");
-        started.add(ConsoleApplication.start(
-                arguments("server.port=" + port, secured(ConsoleApplication.ServletForm.class))));
-        String commands = Repository.read("docs/operations/runbook.md")
-                .split("```(bash)?", -1)[1]
-                .replace("localhost:8080", "127.0.0.1:" + port)
-                .replace("/jobs", "/bells");
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", commands)
-                .directory(directory.toFile())
-                .redirectErrorStream(true);
-        shell.environment().putAll(Map.of("LOGIN", "olga:secret", "no_proxy", "127.0.0.1"));
-
-        try (InputStream output = shell.start().getInputStream()) {
-            assertThat(output).asString(StandardCharsets.UTF_8).contains("{\"outcome\":\"applied\"}");
-        }
     }
 
     private String managementPort() {

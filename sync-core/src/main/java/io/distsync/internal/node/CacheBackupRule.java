@@ -1,4 +1,4 @@
-package io.distsync.internal.service;
+package io.distsync.internal.node;
 
 import io.distsync.backup.BackupRule;
 import java.util.List;
@@ -6,13 +6,16 @@ import java.util.List;
 /** Keeps the invalidations of caches out of backups, because all caches are empty after a restore. */
 public final class CacheBackupRule implements BackupRule {
 
+    /** The topic of {@code TopicCacheStore}. Its name is part of the stored format. */
+    private static final String TOPIC = "sync-cache-invalidations";
+
     @Override
     public List<String> prefixes() {
-        return List.of(TopicCacheStore.TOPIC.name());
+        return List.of(TOPIC);
     }
 
     @Override
     public boolean isTransient(String topic) {
-        return topic.equals(TopicCacheStore.TOPIC.name());
+        return topic.equals(TOPIC);
     }
 }
