@@ -17,6 +17,15 @@ groups:
         annotations:
           summary: "The store of {{ $labels.application }} has lost data, and backups are refused"
           runbook: docs/operations/runbook-recovery.md#the-store-has-lost-data
+      # Suits a daily backup. The age is infinite if the store has recorded none.
+      - alert: SyncBackupOld
+        expr: min by (application) (sync_backup_age_seconds) > 93600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The store of {{ $labels.application }} has no backup from the last 26 hours"
+          runbook: docs/operations/runbook.md#the-last-backup-is-old
       - alert: SyncViewStale
         expr: max by (application, instance, topic) (sync_view_age_seconds) > 30
         for: 1m

@@ -22,12 +22,12 @@ public record BackupOrigin(String application, String store) {
     }
 
     /** Returns whether both applications are known, and differ. */
-    public boolean isOtherApplicationThan(BackupOrigin other) {
+    boolean isOtherApplicationThan(BackupOrigin other) {
         return differ(application, other.application);
     }
 
     /** Returns whether both stores are known, and differ. */
-    public boolean isOtherStoreThan(BackupOrigin other) {
+    boolean isOtherStoreThan(BackupOrigin other) {
         return differ(store, other.store);
     }
 

@@ -1,5 +1,10 @@
 package io.distsync.backend.raft;
 
+import java.util.Collections;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Page;
+import io.distsync.backend.ForwardingSyncBackend;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -52,7 +57,7 @@ final class OfflineExport {
         BackupSummary summary;
         try (EventLoop loop = EventLoop.start("distsync-raft-export");
                 SyncBackend backend = new StoreClient(new FrozenStore(state.topics(), loop))) {
-            summary = SyncBackups.of(backend)
+            summary = SyncBackups.of(new Unrecorded(backend))
                     .withOrigin(origin)
                     .withTime(new StoppedClock(state.lastWritten()), loop.scheduler())
                     .backUp(file);
@@ -108,7 +113,20 @@ final class OfflineExport {
         }
     }
 
-    /** A state that never changes. Its time stands still, so it keeps the leases that a restore must wait for. */
+    /** Discards the record of the backup, because nobody reads the history of a stopped member. */
+private static final class Unrecorded extends ForwardingSyncBackend {
+
+Unrecorded(SyncBackend backend) {
+super(backend);
+}
+
+@Override
+public CompletionStage<CommitResult> commit(Commit commit) {
+return completedFuture(new CommitResult.Committed(commit.known(), Collections.nCopies(commit.mutations().size(), null), Page.NOTHING));
+}
+}
+
+/** A state that never changes. Its time stands still, so it keeps the leases that a restore must wait for. */
     private record FrozenStore(Topics topics, EventLoop loop) implements Store {
 
         @Override

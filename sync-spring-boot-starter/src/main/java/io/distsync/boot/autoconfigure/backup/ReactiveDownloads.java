@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.backup;
 
+import java.time.Duration;
+import reactor.core.publisher.Flux;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +25,10 @@ import reactor.core.scheduler.Schedulers;
 @EndpointWebExtension(endpoint = SyncBackupEndpoint.class)
 final class ReactiveDownloads {
 
-    private final SyncBackupEndpoint endpoint;
+    /** A client that has stopped reading would otherwise keep the snapshot of the store for ever. */
+private static final Duration MAX_STALL = Duration.ofMinutes(5);
+
+private final SyncBackupEndpoint endpoint;
 
     ReactiveDownloads(SyncBackupEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -66,11 +71,11 @@ final class ReactiveDownloads {
                 response.setRawStatusCode(status);
                 headers.forEach(response.getHeaders()::set);
             };
-            return response.writeWith(DataBufferUtils.outputStreamPublisher(
+            return response.writeWith(Flux.from(DataBufferUtils.outputStreamPublisher(
                     body -> write(download, body, head),
                     response.bufferFactory(),
                     task -> Schedulers.boundedElastic().schedule(task),
-                    Download.BUFFER_BYTES));
+                    Download.BUFFER_BYTES)).timeout(MAX_STALL));
         }
 
         private static void write(Download download, OutputStream body, Download.Head head) {
