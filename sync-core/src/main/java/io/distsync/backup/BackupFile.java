@@ -35,6 +35,10 @@ final class BackupFile implements AutoCloseable {
         return new BackupReader(new Frames.Input(channel, path)).id();
     }
 
+    BackupOrigin origin() throws IOException {
+        return new BackupReader(new Frames.Input(channel, path)).readOrigin();
+    }
+
     Manifest verify(ProgressReporter progress) throws IOException {
         long size = channel.size();
         Frames.Input frames = new Frames.Input(channel, path);

@@ -50,12 +50,12 @@ final class BackupHistory {
     }
 
     /** Only logs a failure, because the file is good, and a store that refuses writes needs its backup most. */
-    static void add(StoreRequests store, BackupSummary backup) {
+    static void add(StoreRequests store, BackupSummary backup, BackupOrigin origin) {
         try {
             new StoreAccess(store.backend(), store.replyTimeout()).requireRoom(TOPIC);
             Page page = store.peek(TOPIC, Selection.last("", 2 * CAPACITY), StoreAccess.PAGE_BYTES);
             List<Mutation> mutations =
-                    new ArrayList<>(List.of(Mutation.putSequential("", encode(backup), LeaseRule.none())));
+                    new ArrayList<>(List.of(Mutation.putSequential("", encode(backup, origin), LeaseRule.none())));
             page.entries().stream().skip(CAPACITY - 1).forEach(entry -> mutations.add(Mutation.delete(entry.key())));
             RequestId request = new RequestId(UUID.randomUUID().getLeastSignificantBits(), 1);
             Version known = page.head();
@@ -75,11 +75,11 @@ final class BackupHistory {
         }
     }
 
-    private static Payload encode(BackupSummary backup) {
+    private static Payload encode(BackupSummary backup, BackupOrigin origin) {
         return Payload.ofBytes(JSON.encode(Map.of(
                 "id", backup.id().toString(),
-                "application", backup.origin().application(),
-                "store", backup.origin().store(),
+                "application", origin.application(),
+                "store", origin.store(),
                 "started", backup.started().toString(),
                 "finished", backup.finished().toString(),
                 "topics", Long.toString(backup.topics()),

@@ -42,6 +42,15 @@ final class BackupReader {
         return id;
     }
 
+    /** Reads only as far as the origin. */
+    BackupOrigin readOrigin() throws IOException {
+        boolean more = true;
+        while (more) {
+            more = next().isPresent() && inLabel;
+        }
+        return origin;
+    }
+
     /** Returns the next item, or nothing if the trailer follows. */
     Optional<Item> next() throws IOException {
         Item item = readItem().orElse(null);
@@ -125,8 +134,8 @@ final class BackupReader {
                 discarded.add(new Manifest.Range(in.readLong(), in.readLong()));
             }
             frames.requireEnd();
-            BackupSummary summary = total.toSummary(id, mode, origin, startedMillis, finishedMillis, frames.offset());
-            return new Manifest(summary, total.largest, total.longestLease, total.stateBytes, discarded);
+            BackupSummary summary = total.toSummary(id, mode, startedMillis, finishedMillis, frames.offset());
+            return new Manifest(summary, origin, total.largest, total.longestLease, total.stateBytes, discarded);
         });
     }
 

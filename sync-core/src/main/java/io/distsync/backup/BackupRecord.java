@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * A complete backup, as the {@linkplain SyncBackups#history() history} of its store lists it. The components are those of its
+ * A complete backup, as the {@linkplain SyncBackups#history() history} of its store lists it. The times and numbers are those of its
  * {@link BackupSummary}.
  *
  * @since 0.3.0

@@ -17,7 +17,6 @@ import java.util.UUID;
  * @param highestEpoch no version or token of the store had a higher epoch
  * @param longestLease the longest renewable lease, for which a restore waits by default
  * @param fileBytes the size of the file
- * @param origin the application and the store that were backed up
  */
 public record BackupSummary(
         UUID id,
@@ -32,48 +31,4 @@ public record BackupSummary(
         long omittedExpiring,
         long highestEpoch,
         Duration longestLease,
-        long fileBytes,
-        BackupOrigin origin) {
-
-    /** Creates the summary of a backup with an unknown origin. */
-    public BackupSummary(
-            UUID id,
-            String mode,
-            Instant started,
-            Instant finished,
-            long topics,
-            long entries,
-            long fences,
-            long changes,
-            long omittedLeases,
-            long omittedExpiring,
-            long highestEpoch,
-            Duration longestLease,
-            long fileBytes) {
-        this(
-                id,
-                mode,
-                started,
-                finished,
-                topics,
-                entries,
-                fences,
-                changes,
-                omittedLeases,
-                omittedExpiring,
-                highestEpoch,
-                longestLease,
-                fileBytes,
-                BackupOrigin.UNKNOWN);
-    }
-
-    /**
-     * Returns the application and the store that were backed up.
-     *
-     * @since 0.3.0
-     */
-    @Override
-    public BackupOrigin origin() {
-        return origin;
-    }
-}
+        long fileBytes) {}

@@ -23,7 +23,6 @@ final class BackupWriter {
 
     private final UUID id;
     private final String mode;
-    private final BackupOrigin origin;
     private final long startedMillis;
     private final Frames.Output frames;
     private final DataOutputStream out;
@@ -34,7 +33,6 @@ final class BackupWriter {
             throws IOException {
         this.id = id;
         this.mode = mode;
-        this.origin = origin;
         this.startedMillis = startedMillis;
         frames = new Frames.Output(target);
         out = new DataOutputStream(frames);
@@ -153,7 +151,7 @@ final class BackupWriter {
             writeLongs(range.from(), range.to());
         }
         frames.finish();
-        return total.toSummary(id, mode, origin, startedMillis, finishedMillis, bytes());
+        return total.toSummary(id, mode, startedMillis, finishedMillis, bytes());
     }
 
     private void writeName(int tag, String name) throws IOException {

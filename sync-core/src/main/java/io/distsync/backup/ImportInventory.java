@@ -129,9 +129,10 @@ final class ImportInventory implements ResourceKind {
         BackupSummary backup = index.manifest().summary();
         Resource.Builder resource = summary(id, index.stamp())
                 .detail("started", backup.started().toString())
-                .detail("origin", backup.origin().toString());
-        String source = "The file is a backup of " + backup.origin();
-        if (backup.origin().isOtherApplicationThan(origin) || backup.origin().isOtherStoreThan(origin)) {
+                .detail("origin", index.manifest().origin().toString());
+        String source = "The file is a backup of " + index.manifest().origin();
+        if (index.manifest().origin().isOtherApplicationThan(origin)
+                || index.manifest().origin().isOtherStoreThan(origin)) {
             source += ", but this is " + origin;
             resource.problem(source + ".");
         }
@@ -186,7 +187,7 @@ final class ImportInventory implements ResourceKind {
 
     /** The operator consents to the backup of another application by naming that application. */
     private List<String> argumentsOf(Index index) {
-        return index.manifest().summary().origin().isOtherApplicationThan(origin) ? List.of(APPLICATION) : List.of();
+        return index.manifest().origin().isOtherApplicationThan(origin) ? List.of(APPLICATION) : List.of();
     }
 
     @Override
@@ -203,9 +204,13 @@ final class ImportInventory implements ResourceKind {
             throw new StaleActionException(action, "the file holds backup " + backup.id());
         }
         if (!argumentsOf(index).isEmpty()
-                && !backup.origin().application().equals(action.arguments().get(APPLICATION))) {
-            throw new RejectedException("the file is a backup of " + backup.origin()
-                    + "; to accept it, name that application in the argument 'application'");
+                && !index.manifest()
+                        .origin()
+                        .application()
+                        .equals(action.arguments().get(APPLICATION))) {
+            throw new RejectedException(
+                    "the file is a backup of " + index.manifest().origin()
+                            + "; to accept it, name that application in the argument 'application'");
         }
         String topic = action.target();
         if (!index.topics().containsKey(topic)) {

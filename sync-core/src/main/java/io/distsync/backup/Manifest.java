@@ -10,7 +10,13 @@ import java.util.List;
  * @param stateBytes a lower bound for the size of the restored state
  * @param discarded the numbers of the topics that a restore skips, counted from 0 in the order of their {@link Item.Start}
  */
-record Manifest(BackupSummary summary, Maximum largest, Maximum longestLease, long stateBytes, List<Range> discarded) {
+record Manifest(
+        BackupSummary summary,
+        BackupOrigin origin,
+        Maximum largest,
+        Maximum longestLease,
+        long stateBytes,
+        List<Range> discarded) {
 
     record Maximum(long value, String topic) {
 

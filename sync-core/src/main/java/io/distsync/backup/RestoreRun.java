@@ -64,7 +64,7 @@ final class RestoreRun {
         }
         try (BackupFile file = BackupFile.open(path)) {
             Manifest manifest = file.verify(progress);
-            checkOrigin(manifest.summary().origin(), path);
+            checkOrigin(manifest.origin(), path);
             return takePart(file, manifest);
         } catch (IOException | RuntimeException e) {
             if (mayHaveWritten) {
@@ -122,7 +122,7 @@ final class RestoreRun {
                         .on(log)
                         .log("The store is restored from backup {} of {}", summary.id(), summary.started());
                 if (imported) {
-                    BackupHistory.add(store, summary);
+                    BackupHistory.add(store, summary, manifest.origin());
                 }
                 return imported ? RestoreOutcome.IMPORTED : RestoreOutcome.AWAITED;
             } else if (leaseId.equals(marker.importer())) {

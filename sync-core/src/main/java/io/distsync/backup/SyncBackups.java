@@ -218,7 +218,7 @@ public final class SyncBackups {
                         summary.fileBytes(),
                         summary.omittedLeases());
         try (StoreRequests store = connect()) {
-            BackupHistory.add(store, summary);
+            BackupHistory.add(store, summary, origin);
         }
         return summary;
     }
@@ -260,6 +260,18 @@ public final class SyncBackups {
     public static BackupSummary verify(Path file) throws IOException {
         try (BackupFile backup = BackupFile.open(file)) {
             return backup.verify(ProgressReporter.none()).summary();
+        }
+    }
+
+    /**
+     * Reads the application and the store from the start of a file, without verifying the rest.
+     *
+     * @throws InvalidBackupException if the file does not start like a backup
+     * @since 0.3.0
+     */
+    public static BackupOrigin originOf(Path file) throws IOException {
+        try (BackupFile backup = BackupFile.open(file)) {
+            return backup.origin();
         }
     }
 

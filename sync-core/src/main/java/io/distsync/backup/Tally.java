@@ -43,8 +43,7 @@ final class Tally {
         mostExpiring = mostExpiring.max(other.mostExpiring);
     }
 
-    BackupSummary toSummary(
-            UUID id, String mode, BackupOrigin origin, long startedMillis, long finishedMillis, long fileBytes) {
+    BackupSummary toSummary(UUID id, String mode, long startedMillis, long finishedMillis, long fileBytes) {
         return new BackupSummary(
                 id,
                 mode,
@@ -58,7 +57,6 @@ final class Tally {
                 omittedExpiring,
                 highestEpoch,
                 Duration.ofMillis(longestLease.value()),
-                fileBytes,
-                origin);
+                fileBytes);
     }
 }

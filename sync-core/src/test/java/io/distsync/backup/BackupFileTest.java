@@ -52,6 +52,7 @@ class BackupFileTest extends BackupTestBase {
                         BackupSummary::omittedLeases,
                         BackupSummary::longestLease)
                 .containsExactly("local", 2L, 1L, Duration.ofSeconds(5));
+        assertThat(SyncBackups.originOf(file)).isEqualTo(BackupOrigin.UNKNOWN);
         assertThat(to.topics()).containsExactly("journal", "map", "sync.restore");
         assertThat(to.entries("map"))
                 .extracting(

@@ -415,7 +415,7 @@ public abstract class BackupConformance {
         BackupSummary first = source.backUp(OutputStream.nullOutputStream());
         BackupSummary second = source.backUp(file);
 
-        assertThat(SyncBackups.verify(file).origin()).isEqualTo(shop);
+        assertThat(SyncBackups.originOf(file)).isEqualTo(shop);
         assertThat(source.history()).extracting(BackupRecord::id).containsExactly(second.id(), first.id());
         assertThatThrownBy(() -> target.withOrigin(new BackupOrigin("billing", "production"))
                         .restore(file, WITHOUT_WAIT))

@@ -1,14 +1,13 @@
 package io.distsync.backend.raft;
 
-import java.util.Collections;
-import io.distsync.backend.Commit;
-import io.distsync.backend.CommitResult;
-import io.distsync.backend.Page;
-import io.distsync.backend.ForwardingSyncBackend;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Page;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.backend.raft.internal.RaftLogEvent;
@@ -30,6 +29,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -114,19 +114,20 @@ final class OfflineExport {
     }
 
     /** Discards the record of the backup, because nobody reads the history of a stopped member. */
-private static final class Unrecorded extends ForwardingSyncBackend {
+    private static final class Unrecorded extends ForwardingSyncBackend {
 
-Unrecorded(SyncBackend backend) {
-super(backend);
-}
+        Unrecorded(SyncBackend backend) {
+            super(backend);
+        }
 
-@Override
-public CompletionStage<CommitResult> commit(Commit commit) {
-return completedFuture(new CommitResult.Committed(commit.known(), Collections.nCopies(commit.mutations().size(), null), Page.NOTHING));
-}
-}
+        @Override
+        public CompletionStage<CommitResult> commit(Commit commit) {
+            return completedFuture(new CommitResult.Committed(
+                    commit.known(), Collections.nCopies(commit.mutations().size(), null), Page.NOTHING));
+        }
+    }
 
-/** A state that never changes. Its time stands still, so it keeps the leases that a restore must wait for. */
+    /** A state that never changes. Its time stands still, so it keeps the leases that a restore must wait for. */
     private record FrozenStore(Topics topics, EventLoop loop) implements Store {
 
         @Override

@@ -1,10 +1,9 @@
 package io.distsync.boot.autoconfigure.backup;
 
-import java.time.Duration;
-import reactor.core.publisher.Flux;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -18,6 +17,7 @@ import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -26,9 +26,9 @@ import reactor.core.scheduler.Schedulers;
 final class ReactiveDownloads {
 
     /** A client that has stopped reading would otherwise keep the snapshot of the store for ever. */
-private static final Duration MAX_STALL = Duration.ofMinutes(5);
+    private static final Duration MAX_STALL = Duration.ofMinutes(5);
 
-private final SyncBackupEndpoint endpoint;
+    private final SyncBackupEndpoint endpoint;
 
     ReactiveDownloads(SyncBackupEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -72,10 +72,11 @@ private final SyncBackupEndpoint endpoint;
                 headers.forEach(response.getHeaders()::set);
             };
             return response.writeWith(Flux.from(DataBufferUtils.outputStreamPublisher(
-                    body -> write(download, body, head),
-                    response.bufferFactory(),
-                    task -> Schedulers.boundedElastic().schedule(task),
-                    Download.BUFFER_BYTES)).timeout(MAX_STALL));
+                            body -> write(download, body, head),
+                            response.bufferFactory(),
+                            task -> Schedulers.boundedElastic().schedule(task),
+                            Download.BUFFER_BYTES))
+                    .timeout(MAX_STALL));
         }
 
         private static void write(Download download, OutputStream body, Download.Head head) {

@@ -53,7 +53,7 @@ final class VerifyCommand implements ApplicationListener<ApplicationEnvironmentP
                     """.formatted(
                             file,
                             backup.id(),
-                            backup.origin(),
+                            SyncBackups.originOf(file),
                             Text.quote(backup.mode()),
                             backup.started(),
                             backup.finished(),
