@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,7 +88,7 @@ final class PostgresSchema {
     /** Throws if {@code transaction_read_only} is on, as it is on the former primary after a blue/green switch. */
     static void requireWritable(@Nullable String readOnly) throws SQLException {
         if ("on".equals(readOnly)) {
-            throw new SQLException("the server is read-only, but distsync needs the primary", "25006");
+            throw new SQLTransientException("the server is read-only, but distsync needs the primary", "25006");
         }
     }
 

@@ -62,7 +62,8 @@ final class JdbcFailures {
                     case AMBIGUOUS_SCHEMA ->
                         "Set sync.jdbc.schema to the existing schema to use its store, or to another schema to keep a separate one.";
                     case MISSING_SCHEMA ->
-                        "Run the scripts in a migration. Alternatively, grant the database user CREATE on the schema and"
+                        "Run the scripts in a migration (with Liquibase, set splitStatements to false)."
+                                + " Alternatively, grant the database user CREATE on the schema and"
                                 + " set sync.jdbc.create-schema=true. If the tables are in another schema, set"
                                 + " sync.jdbc.schema.";
                     case UNKNOWN_LAYOUT ->
@@ -84,7 +85,7 @@ final class JdbcFailures {
     static SyncConfigurationException standby(NotAppliedException cause) {
         return failure(
                 cause,
-                "Point sync.jdbc.url to the primary server, or list all servers in it, as in"
+                "Point spring.datasource.url or sync.jdbc.url to the primary server, or list all servers in it, as in"
                         + " jdbc:postgresql://first,second/DATABASE.");
     }
 

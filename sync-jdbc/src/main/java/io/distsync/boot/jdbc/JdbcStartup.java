@@ -5,6 +5,7 @@ import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
@@ -80,7 +81,10 @@ final class JdbcStartup implements SmartInitializingSingleton {
         } catch (RejectedException e) {
             throw JdbcFailures.rejected(e);
         } catch (BackendUnavailableException e) {
-            if (e.getCause() instanceof SQLException cause && READ_ONLY.equals(cause.getSQLState())) {
+            // A primary is read-only only for a while, as during a blue/green switch.
+            if (e.getCause() instanceof SQLException cause
+                    && !(cause instanceof SQLTransientException)
+                    && READ_ONLY.equals(cause.getSQLState())) {
                 throw JdbcFailures.standby(e);
             }
         }

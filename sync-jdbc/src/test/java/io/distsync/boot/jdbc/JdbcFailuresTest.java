@@ -12,6 +12,7 @@ import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
@@ -170,6 +171,22 @@ class JdbcFailuresTest {
         }
 
         @Test
+        void applicationStartsWhileThePrimaryIsReadOnly() {
+            PostgresServer server = PostgresServer.shared();
+            String name = server.createDatabase();
+            server.execute("postgres", "ALTER DATABASE " + name + " SET default_transaction_read_only = on");
+
+            withoutDataSource()
+                    .withPropertyValues("sync.jdbc.url=" + server.url(name), "sync.timeout=60s")
+                    .run(context -> {
+                        assertThat(context).hasNotFailed();
+                        server.execute("postgres", "ALTER DATABASE " + name + " RESET ALL");
+                        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> visit(context) > 0);
+                    });
+        }
+
+        @Test
+        @FullBuildTest
         void standbyIsRejectedUnlessTheUrlAlsoListsThePrimary() {
             try (PostgresServer primary = PostgresServer.start();
                     PostgresServer standby = primary.startStandby(PostgresServer.Replication.ASYNCHRONOUS)) {
