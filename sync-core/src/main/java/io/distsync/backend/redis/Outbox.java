@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.backend.redis.internal.connection.ConcurrencyLimit;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.Topology;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +61,9 @@ public final class Outbox {
     private static final int COMMITS_PER_POLL = 128;
     private static final int COMMITS_PER_COMMAND = 512;
 
+    /** The driver thread decodes and sends each commit, so heartbeats and calls wait behind the reads in flight. */
+    private static final int READS_IN_FLIGHT = 8;
+
     private static final byte[] POLL = {'p'};
     private static final byte[] READ = {'r'};
     private static final byte[] CONFIRM = {'c'};
@@ -76,6 +81,12 @@ public final class Outbox {
     private final AtomicBoolean flushing = new AtomicBoolean();
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong missingCommits = new AtomicLong();
+    private final AtomicLong failedReads = new AtomicLong();
+    private final ConcurrencyLimit reads = new ConcurrencyLimit(READS_IN_FLIGHT);
+
+    /** The overdue members that this node has taken and not yet passed to the broadcaster. */
+    private final Set<String> taken = ConcurrentHashMap.newKeySet();
+
     private final Map<Integer, Long> waiting = new ConcurrentHashMap<>();
 
     private record Confirmed(int slot, String member) {}
@@ -230,7 +241,8 @@ public final class Outbox {
         if (server == null || !server.isConnected()) {
             return;
         }
-        server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments(broadcaster.isAble() ? COMMITS_PER_POLL : 0))
+        boolean takesMore = taken.size() < COMMITS_PER_POLL && broadcaster.isAble();
+        server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments(takesMore ? COMMITS_PER_POLL : 0))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
                         log.debug("Failed to poll the outbox", failure);
@@ -261,7 +273,10 @@ public final class Outbox {
             String member = new String(Replies.bytes(reply, i), StandardCharsets.ISO_8859_1);
             String topic = member.substring(member.indexOf(' ') + 1);
             if (COMMIT.matcher(member).matches() && names.slot(topic) == slot) {
-                broadcast(server, topic, member.substring(0, member.indexOf(' ')));
+                if (taken.add(member)) {
+                    reads.submit(() -> broadcast(server, topic, member.substring(0, member.indexOf(' '))))
+                            .whenComplete((commit, failure) -> taken.remove(member));
+                }
             } else {
                 RedisLogEvent.OUTBOX_ENTRY_FOREIGN
                         .on(log)
@@ -271,7 +286,10 @@ public final class Outbox {
         }
     }
 
-    private void broadcast(Server server, String topic, String id) {
+    private CompletionStage<List<Change>> broadcast(Server server, String topic, String id) {
+        if (!server.isConnected()) {
+            return CompletableFuture.completedFuture(List.of()); // A later poll finds the commit again.
+        }
         byte[][] arguments = {READ, id.getBytes(StandardCharsets.US_ASCII), topic.getBytes(StandardCharsets.US_ASCII)};
         CompletionStage<List<Change>> read = server.run(Kind.OUTBOX, names.outboxKeysWithLog(topic), arguments)
                 .thenApply(reply -> {
@@ -280,14 +298,14 @@ public final class Outbox {
                     }
                     return reply.size() == 1 ? List.of() : LogEntries.commit(id, Replies.bytes(reply, 1));
                 });
-        read.whenComplete((commit, failure) -> {
+        return read.whenComplete((commit, failure) -> {
             if (failure != null && Failures.unwrap(failure) instanceof MalformedDataException) {
                 RedisLogEvent.OUTBOX_COMMIT_FOREIGN
                         .on(log)
                         .setCause(failure)
                         .log("The log of topic '{}' has a malformed commit {}, which is not broadcast", topic, id);
                 removeLater(topic, id);
-            } else if (failure != null) {
+            } else if (failure != null && LogEvent.shouldLogOccurrence(failedReads.incrementAndGet())) {
                 RedisLogEvent.OUTBOX_READ_FAILED
                         .on(log)
                         .log(
@@ -295,7 +313,7 @@ public final class Outbox {
                                 topic,
                                 id,
                                 failure.toString());
-            } else if (!commit.isEmpty()) {
+            } else if (failure == null && !commit.isEmpty()) {
                 broadcaster.broadcast(topic, commit);
             }
         });

@@ -33,7 +33,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -123,6 +125,37 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
 
         assertThat(drain("outage:").info().details()).doesNotContainKey(BackendInfo.LOST_BROADCASTS);
         assertThat(sent("outage:")).isEqualTo(changes);
+    }
+
+    @Test
+    void callsDoNotWaitBehindTheWholeBacklog() {
+        SyncBackend writer = withoutBroker("backlog:");
+        for (int i = 0; i < 100; i++) {
+            commit(writer, put("a", text("" + i)));
+        }
+        store.redis().call("ZUNIONSTORE", "backlog:outbox", "1", "backlog:outbox", "WEIGHTS", "0"); // makes all overdue
+        CompletableFuture<SyncBackend> node = new CompletableFuture<>();
+        CompletableFuture<Integer> sentBeforeReply = new CompletableFuture<>();
+        AtomicInteger sent = new AtomicInteger();
+
+        node.complete(restricted("backlog:")
+                .broadcaster(new UnavailableBroadcaster() {
+                    @Override
+                    public boolean isAble() {
+                        return node.isDone();
+                    }
+
+                    @Override
+                    public void broadcast(String topic, List<Change> commit) {
+                        if (sent.incrementAndGet() == 1) {
+                            node.join().readClock().thenRun(() -> sentBeforeReply.complete(sent.get()));
+                        }
+                    }
+                })
+                .build());
+        opened.add(0, node.join());
+
+        assertThat(answer(sentBeforeReply)).isLessThan(20);
     }
 
     @Test
