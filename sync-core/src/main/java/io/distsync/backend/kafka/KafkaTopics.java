@@ -182,13 +182,13 @@ final class KafkaTopics {
         return unreachableSince == null;
     }
 
-    /** Returns the reason why a Kafka topic is unusable, or {@code null}. */
+    /** Returns the reasons why Kafka topics are unusable, or {@code null}. */
     @Nullable
     String problem() {
         return kafkaTopics.values().stream()
                 .map(target -> target.problem)
                 .filter(Objects::nonNull)
-                .findFirst()
+                .reduce((first, second) -> first + "; " + second)
                 .orElse(null);
     }
 
@@ -276,12 +276,10 @@ final class KafkaTopics {
     private CompletionStage<Void> create(KafkaTopic target, String name) {
         target.name = name;
         if (!settings.create()) {
-            return markUnusable(target, "it does not exist, and topics are not to be created");
+            return markUnusable(target, "it does not exist, and topics are not to be created" + howToCreate(target));
         }
         NewTopic topic = new NewTopic(
-                name,
-                Optional.of(names.isShared(target.usualName) ? settings.partitions() : 1),
-                Optional.ofNullable(settings.replication()));
+                name, Optional.of(partitionsToCreate(target)), Optional.ofNullable(settings.replication()));
         return topics.create(topic.configs(topicSettings.initial()))
                 .handle((created, failure) -> {
                     Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
@@ -297,10 +295,22 @@ final class KafkaTopics {
                         return create(target, names.alternative(name));
                     }
                     return cause instanceof AuthorizationException
-                            ? markUnusable(target, "it does not exist and may not be created: " + cause.getMessage())
+                            ? markUnusable(
+                                    target,
+                                    "it does not exist and may not be created without the permission Create"
+                                            + howToCreate(target))
                             : CompletableFuture.<Void>failedFuture(cause);
                 })
                 .thenCompose(done -> done);
+    }
+
+    private int partitionsToCreate(KafkaTopic target) {
+        return names.isShared(target.usualName) ? settings.partitions() : 1;
+    }
+
+    private String howToCreate(KafkaTopic target) {
+        return " (kafka-topics.sh --create --topic " + target.name + " --partitions " + partitionsToCreate(target)
+                + " --config cleanup.policy=delete)";
     }
 
     private CompletionStage<Void> check(KafkaTopic target, TopicDescription described) {

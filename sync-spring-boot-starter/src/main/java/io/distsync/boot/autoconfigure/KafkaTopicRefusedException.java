@@ -12,12 +12,14 @@ public final class KafkaTopicRefusedException extends SyncConfigurationException
      */
     public KafkaTopicRefusedException(String reason) {
         super(
-                "sync.mode is 'kafka', but a Kafka topic failed validation. " + reason + ".",
-                "Change the settings of the Kafka topic (kafka-configs.sh --alter --entity-type topics "
+                "sync.mode is 'kafka', but a Kafka topic failed validation. " + reason
+                        + (reason.endsWith(".") ? "" : "."),
+                "If a topic does not exist, have it created. A node does that itself with the permission Create and "
+                        + "sync.kafka.create-topics=true, which is the default. "
+                        + "Change an unsuitable setting of a Kafka topic (kafka-configs.sh --alter --entity-type topics "
                         + "--entity-name <topic> --add-config <setting>=<value>); applications can keep running. Do "
                         + "not delete the topic, because a running client may recreate it with the broker defaults. "
-                        + "If the topic does not exist, create it or set sync.kafka.create-topics=true. If a "
-                        + "permission is missing, grant it. Alternatively, change sync.prefix, which is part of every"
+                        + "If a permission is missing, grant it. Alternatively, change sync.prefix, which is part of every"
                         + " Kafka topic name.");
     }
 }

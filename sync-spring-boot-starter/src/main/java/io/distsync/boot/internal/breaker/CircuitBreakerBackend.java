@@ -152,10 +152,11 @@ final class CircuitBreakerBackend extends ForwardingSyncBackend {
     private NotAppliedException circuitOpenException() {
         Instant unused = openSince();
         Outage current = outage.get();
+        String problem = super.info().details().get("problem");
         return NotAppliedException.transientFailure(
                 "circuit breaker '" + breaker.getName() + "' is open"
                         + (current == null ? "" : ": the store has not responded since " + current.since)
-                        + "; nothing was sent",
+                        + (problem == null ? "" : " (" + problem + ")") + "; nothing was sent",
                 CallNotPermittedException.createCallNotPermittedException(breaker));
     }
 

@@ -257,15 +257,17 @@ class KafkaServerModeTest {
                 .contains(
                         "sync.mode is 'kafka', but a Kafka topic failed validation. Kafka topic compacted.stream_shared"
                                 + " cannot be used: its cleanup.policy is 'compact', but must be 'delete'")
-                .contains("Change the settings of the Kafka topic (kafka-configs.sh");
+                .contains("Change an unsuitable setting of a Kafka topic (kafka-configs.sh");
     }
 
     @Test
     void missingTopicFailsStartupIfCreationIsDisabled(CapturedOutput output) throws Exception {
-        startAndExpectFailure("--sync.prefix=missing.", "--sync.kafka.create-topics=false");
+        startAndExpectFailure(
+                "--sync.prefix=missing.", "--sync.kafka.topics=prices", "--sync.kafka.create-topics=false");
 
         assertThat(output)
                 .contains("Kafka topic missing.stream_shared cannot be used: it does not exist")
+                .contains("--create --topic missing.stream_prices --partitions 1")
                 .contains("sync.kafka.create-topics=true");
         assertThat(topics("missing.")).isEmpty();
     }
