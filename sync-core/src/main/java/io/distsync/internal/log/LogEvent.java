@@ -117,6 +117,9 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_RECORD_REPEATED(
             "sync.listener.record_repeated", Level.WARN, "a Kafka listener with `LatestStates` failed"),
+    LISTENER_STATES_CORRECTED(
+            "sync.listener.states_corrected", Level.WARN, "a delivered state differs from the store after a failover"),
+    LISTENER_CORRECTION_FAILED("sync.listener.correction_failed", Level.WARN, "the handler of a `LatestStates` threw"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),

@@ -5,14 +5,25 @@ import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import io.distsync.boot.internal.kafka.ListenerRetries;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
+import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An adapter that turns the records of a {@code @KafkaListener} into the newest state of each changed key.
@@ -22,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * miss intermediate states. The adapter remembers its reads for at most 10,000 keys, and skips the records that these
  * reads have covered.
  *
+ * <p>Until the map is closed, the adapter also reads the head of the topic every two seconds. After a failover of the store,
+ * it compares the remembered keys with the store, and calls the handler on a background thread for those that differ.
+ *
  * <p>Only the headers of a record are used. Calls to the handler never overlap.
  *
  * @param <V> the type of the topic's values
@@ -29,13 +43,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LatestStates<V> {
 
-    private static final int REMEMBERED_KEYS = 10_000;
+    private static final Logger log = LoggerFactory.getLogger(LatestStates.class);
+
+    /** Runs each task two seconds later, on a thread that ends when it is idle. */
+    private static final Executor LATER = CompletableFuture.delayedExecutor(
+            2,
+            TimeUnit.SECONDS,
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "distsync-latest-states");
+                thread.setDaemon(true);
+                return thread;
+            }));
 
     private final SyncMap<V> map;
     private final BiConsumer<String, Versioned<V>> handler;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Executor later;
 
-    /** Guarded by the lock. The oldest delivery comes first. */
+    /** Guards the fields below. It is fair, so that records and corrections alternate. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final DeliveredVersions versions = new DeliveredVersions();
+    private long corrections;
+    private long failures;
+
+    /** The oldest delivery comes first. */
     private final Map<String, Delivery> deliveries = new LinkedHashMap<>();
 
     /** A successful call of the handler: the record that caused it, and the head at which the state was read. */
@@ -50,7 +81,8 @@ public final class LatestStates<V> {
         }
     }
 
-    private LatestStates(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler) {
+    private LatestStates(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler, Executor later) {
+        this.later = later;
         this.map = Objects.requireNonNull(map, "map");
         this.handler = Objects.requireNonNull(handler, "handler");
     }
@@ -63,7 +95,13 @@ public final class LatestStates<V> {
      *     expired key is not {@linkplain Versioned#present() present}.
      */
     public static <V> LatestStates<V> of(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler) {
-        return new LatestStates<>(map, handler);
+        return of(map, handler, LATER);
+    }
+
+    static <V> LatestStates<V> of(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler, Executor later) {
+        LatestStates<V> states = new LatestStates<>(map, handler, later);
+        states.checkLater();
+        return states;
     }
 
     /**
@@ -102,20 +140,103 @@ public final class LatestStates<V> {
 
     private void deliver(String key, ConsumerRecord<?, ?> record) {
         deliveries.remove(key);
-        MapPage<V> page = map.read(Selection.keys(key));
-        handler.accept(
-                key,
-                page.entries().isEmpty()
-                        ? absent(page.head())
-                        : page.entries().get(0).versioned());
+        MapPage<V> page = read(Selection.keys(key));
+        handler.accept(key, stateOf(page));
+        versions.put(key, versionOf(page));
         deliveries.put(key, new Delivery(record.topic(), record.partition(), record.offset(), page.head()));
-        if (deliveries.size() > REMEMBERED_KEYS) {
+        if (deliveries.size() > DeliveredVersions.MAX_KEYS) {
             deliveries.remove(deliveries.keySet().iterator().next());
         }
     }
 
+    /** The reference is weak, because an application may discard an adapter without closing its map. */
+    private void checkLater() {
+        WeakReference<LatestStates<V>> reference = new WeakReference<>(this);
+        later.execute(() -> Optional.ofNullable(reference.get()).ifPresent(LatestStates::check));
+    }
+
+    private void check() {
+        try {
+            boolean more = true;
+            while (more) {
+                more = checkNextKey();
+            }
+        } catch (ServiceClosedException closed) {
+            return;
+        } catch (RuntimeException e) {
+            log.debug("Failed to check the states of topic '{}'", map.topic().name(), e);
+        }
+        checkLater();
+    }
+
+    /** Returns whether another key may need a check now. */
+    private boolean checkNextKey() {
+        lock.lock();
+        try {
+            String key = versions.nextInDoubt();
+            if (key == null) {
+                return !versions.isEmpty()
+                        && !advance(map.read(Selection.none()).head());
+            }
+            MapPage<V> page = read(Selection.keys(key));
+            return versions.confirm(key, versionOf(page)) || correct(key, page);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean correct(String key, MapPage<V> page) {
+        if (corrections++ == 0) {
+            LogEvent.LISTENER_STATES_CORRECTED
+                    .on(log)
+                    .log(
+                            "The history of topic '{}' has changed, so LatestStates corrects the keys that it remembers. "
+                                    + "If the store has lost older commits too, rebuild the derived data",
+                            map.topic().name());
+        }
+        try {
+            handler.accept(key, stateOf(page));
+        } catch (RuntimeException e) {
+            if (LogEvent.shouldLogOccurrence(++failures)) {
+                LogEvent.LISTENER_CORRECTION_FAILED
+                        .on(log)
+                        .setCause(e)
+                        .log(
+                                "Failed to correct a state of topic '{}'; retrying",
+                                map.topic().name());
+            }
+            return false;
+        }
+        versions.correct(key, versionOf(page));
+        return true;
+    }
+
+    private MapPage<V> read(Selection selection) {
+        MapPage<V> page = map.read(selection);
+        advance(page.head());
+        return page;
+    }
+
+    private boolean advance(Version head) {
+        if (versions.advance(head)) {
+            return true;
+        }
+        deliveries.clear();
+        corrections = 0;
+        failures = 0;
+        return false;
+    }
+
+    private static Version versionOf(MapPage<?> page) {
+        return page.entries().isEmpty()
+                ? Version.ABSENT
+                : page.entries().get(0).versioned().version();
+    }
+
     @SuppressWarnings("NullAway") // The value of an absent entry may be null.
-    private Versioned<V> absent(Version head) {
-        return new Versioned<>(map.topic().initial(), head, false);
+    private Versioned<V> stateOf(MapPage<V> page) {
+        return page.entries().isEmpty()
+                ? new Versioned<>(map.topic().initial(), page.head(), false)
+                : page.entries().get(0).versioned();
     }
 }

@@ -7,27 +7,39 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.internal.backend.VersionEncoding;
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
+import io.lettuce.core.RedisURI;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LatestStatesTest {
 
-    private final SyncService service = SyncService.local();
+    private final LocalSyncBackend backend = LocalSyncBackend.create();
+    private final SyncService service = SyncService.using(backend);
     private final SyncMap<Integer> map = service.map(Topic.of("stock", Integer.class));
     private final List<String> received = new ArrayList<>();
-    private final LatestStates<Integer> states = LatestStates.of(map, this::receive);
+    private final Queue<Runnable> checks = new ArrayDeque<>();
+    private final LatestStates<Integer> states = LatestStates.of(map, this::receive, checks::add);
     private boolean failing;
     private long offset;
 
     @AfterEach
     void close() {
         service.close();
+        backend.close();
     }
 
     @Test
@@ -120,6 +132,64 @@ class LatestStatesTest {
         states.accept(record);
 
         assertThat(received).isEmpty();
+    }
+
+    @Test
+    void keyThatWasReadFromTheFormerPrimaryIsCorrected() {
+        states.accept(put("same", 1));
+        long epoch = map.put("a", 10).version().epoch() + 1;
+        states.accept(record("a", new Version(epoch, 3, 3)));
+        checks.remove().run();
+        backend.admin().orElseThrow().raiseEpoch(epoch).toCompletableFuture().join();
+        map.put("a", 11);
+
+        checks.remove().run();
+
+        assertThat(received).containsExactly("same=1", "a=10", "a=11");
+    }
+
+    @Test
+    @ServerTest
+    void lostCommitsAreCorrectedWithoutARecordAndDespiteAFailure() {
+        try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE);
+                SyncBackend store = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", redis.port()))
+                        .build();
+                SyncService node = SyncService.builder(store)
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            checks.clear();
+            SyncMap<Integer> stock = node.map(map.topic());
+            LatestStates<Integer> index = LatestStates.of(stock, this::receive, checks::add);
+            stock.put("changed", 1);
+            Version saved = stock.put("removed", 1).version();
+            redis.call("SAVE");
+            stock.commit(lost -> lost.put("changed", 2).put("ghost", 2));
+            stock.remove("removed");
+            List.of("changed", "ghost", "removed").forEach(key -> index.accept(record(key, saved)));
+            received.clear();
+
+            redis.kill();
+            redis.start();
+            failing = true;
+            checks.remove().run();
+            failing = false;
+            checks.remove().run();
+            index.accept(record("ghost", stock.put("ghost", 3).version()));
+
+            assertThat(received).containsExactly("ghost is absent", "changed=1", "removed=1", "ghost=3");
+        }
+    }
+
+    @Test
+    void checksLeaveOrdinaryChangesToTheRecordsAndEndWithTheMap() {
+        states.accept(put("a", 1));
+        map.put("a", 2);
+        checks.remove().run();
+        map.close();
+        checks.remove().run();
+
+        assertThat(received).containsExactly("a=1");
+        assertThat(checks).isEmpty();
     }
 
     private void receive(String key, Versioned<Integer> state) {
