@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
@@ -14,8 +15,11 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Offers and performs the actions on a topic. Each is an ordinary commit, so the listeners of all nodes receive it. */
 record TopicEditor(StoreAccess store, Action action) {
@@ -23,19 +27,42 @@ record TopicEditor(StoreAccess store, Action action) {
     private static final String VALUE = "value";
     private static final String CONFIRM = "confirm";
 
-    /** The idle time after which the store drops a removed topic. */
-    private static final long DROP_MILLIS = 1_000;
+    private static final String VERSION = "version";
+    private static final String ABSENT = Version.ABSENT.toString();
+
+    /** The time for which the store keeps the head of a removed topic, as after {@code removeTopic} (ADR 0046). */
+    private static final Duration IDLE = Duration.ofMinutes(10);
 
     static Resource.Offer edit(Entry entry, ValueRules rules) {
+        return writing("edit", entry.key(), entry.version().toString(), rules);
+    }
+
+    /** The request names the new key as its target, so that the audit trail has it. */
+    static Resource.Offer creation(ValueRules rules) {
+        return writing("create", "", ABSENT, rules);
+    }
+
+    static Resource.Offer firstState(ValueRules rules) {
+        return writing("set", "", ABSENT, rules);
+    }
+
+    /** @param latest the newest change of a key that has an earlier value in the log */
+    static Resource.Offer reversal(Change latest) {
+        return new Resource.Offer(
+                "revert",
+                latest.key(),
+                latest.isTombstone() ? ABSENT : latest.version().toString(),
+                List.of(VERSION),
+                "The listeners of all nodes receive the earlier value as a new change. A counter that goes back repeats its numbers."
+                        + (latest.isTombstone() ? " The entry returns without a time to live." : ""));
+    }
+
+    private static Resource.Offer writing(String verb, String key, String expected, ValueRules rules) {
         String check = rules.type() == null
                 ? "The value is unchecked: this node does not know its type, and requires only well-formed JSON. A wrong value stops the nodes that read it."
                 : "The value must be a complete " + rules.type() + ". The application's own rules are not checked.";
         return new Resource.Offer(
-                "edit",
-                entry.key(),
-                entry.version().toString(),
-                List.of(VALUE),
-                "The listeners of all nodes receive the new value. " + check);
+                verb, key, expected, List.of(VALUE), "The listeners of all nodes receive the new value. " + check);
     }
 
     static Resource.Offer deletion(Entry entry) {
@@ -54,12 +81,13 @@ record TopicEditor(StoreAccess store, Action action) {
                 details.head().toString(),
                 List.of(CONFIRM),
                 "All entries and the log are deleted permanently. Make sure that no node uses the topic, and confirm with its id."
-                        + " A topic with a subscriber or a fence stays listed, with the end of its log.");
+                        + " The empty topic stays listed for ten minutes, and for as long as it has a subscriber or a fence.");
     }
 
     static List<String> argumentsOf(String verb) {
         return switch (verb) {
-            case "edit" -> List.of(VALUE);
+            case "edit", "create", "set" -> List.of(VALUE);
+            case "revert" -> List.of(VERSION);
             case "remove" -> List.of(CONFIRM);
             default -> List.of();
         };
@@ -72,9 +100,61 @@ record TopicEditor(StoreAccess store, Action action) {
     void edit(ValueRules rules) {
         String text = action.argument(VALUE);
         Entry entry = expectedEntry();
-        byte[] bytes = rules.replacement(text, Objects.requireNonNullElse(TopicInventory.bytesOf(entry), new byte[0]));
+        byte[] bytes =
+                rules.replacement(text, Objects.requireNonNullElse(StoredValues.bytesOf(entry.payload()), new byte[0]));
         store.requireRoom(action.id());
         replace(entry, Mutation.put(entry.key(), Payload.ofBytes(bytes), LeaseRule.keep()));
+    }
+
+    /** Writes an entry or the state, which must not exist. */
+    void create(ValueRules rules) {
+        if (action.target().isEmpty() != action.name().equals("set")
+                || !action.expected().equals(ABSENT)) {
+            throw new IllegalArgumentException(
+                    "'create' takes the new key as its target, 'set' takes no target, and both expect '" + ABSENT
+                            + "'");
+        }
+        insert(rules.replacement(action.argument(VALUE), new byte[0]), rules);
+    }
+
+    /** Writes the bytes of an earlier change again. */
+    void revert(ValueRules rules) {
+        String version = action.argument(VERSION);
+        byte[] bytes = LatestChanges.find(store, action.id(), action.target(), version)
+                .map(change -> StoredValues.bytesOf(change.payload()))
+                .orElseThrow(() -> new StaleActionException(
+                        action,
+                        "a search of the latest " + LatestChanges.SEARCHED + " changes finds no value of "
+                                + nameOf(action.target()) + " with the version '" + Text.quote(version) + "'"));
+        rules.problemOf(bytes).ifPresent(problem -> {
+            throw new IllegalArgumentException("this node cannot decode the earlier value: " + problem);
+        });
+        if (action.expected().equals(ABSENT)) {
+            insert(bytes, rules);
+        } else {
+            store.requireRoom(action.id());
+            replace(expectedEntry(), Mutation.put(action.target(), Payload.ofBytes(bytes), LeaseRule.keep()));
+        }
+    }
+
+    private void insert(byte[] bytes, ValueRules rules) {
+        String key = Limits.checkKey(action.target());
+        Optional<TopicDetails> stored = rules.type() == null ? Optional.of(details()) : store.describe(action.id());
+        TopicOptions options = stored.map(TopicDetails::options).orElse(rules.options());
+        if (stored.isPresent() && stored.get().entries() == 0) {
+            // With the idle time of a removal, the store would drop the new entry.
+            options = options.withIdleMillis(rules.options().idleMillis());
+        }
+        store.requireRoom(action.id());
+        Version head = store.peek(action.id(), Selection.none()).head();
+        if (!store.commit(
+                action.id(),
+                head,
+                options,
+                List.of(Check.absent(key)),
+                List.of(Mutation.put(key, Payload.ofBytes(bytes))))) {
+            throw new StaleActionException(action, nameOf(key) + " already exists");
+        }
     }
 
     void delete() {
@@ -104,7 +184,7 @@ record TopicEditor(StoreAccess store, Action action) {
                 .orElseThrow(() -> new StaleActionException(action, "the topic does not exist"));
     }
 
-    /** Deletes the entries, and then gives the topic an idle time, so that the store drops it as it drops any idle topic. */
+    /** Deletes the entries, and then purges the log. */
     void remove() {
         if (!action.argument(CONFIRM).equals(action.id())) {
             throw new IllegalArgumentException("the argument 'confirm' must repeat the id '" + action.id() + "'");
@@ -113,6 +193,8 @@ record TopicEditor(StoreAccess store, Action action) {
         if (!details.head().toString().equals(action.expected())) {
             throw new StaleActionException(action, "the topic now has the head " + details.head());
         }
+        // A store that cannot purge must refuse before anything is deleted.
+        store.await(store.admin().purge(action.id(), Version.ABSENT, IDLE.toMillis()));
         long deleted = 0;
         try {
             Page page = nextBatch(details.head().revision());
@@ -121,10 +203,12 @@ record TopicEditor(StoreAccess store, Action action) {
                 deleted += page.entries().size();
                 page = nextBatch(details.head().revision() + deleted);
             }
-            TopicOptions expiring = details.options()
-                    .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS))
-                    .withIdleMillis(DROP_MILLIS);
-            store.commit(action.id(), page.head(), expiring, List.of(), List.of());
+            if (!store.await(
+                            store.admin().purge(action.id(), page.head(), IDLE.toMillis()),
+                            OutcomeUnknownException::new)
+                    && !page.head().isAbsent()) {
+                throw changed();
+            }
         } catch (NotAppliedException e) {
             if (deleted == 0) {
                 throw e;

@@ -1,10 +1,11 @@
 package io.distsync.admin;
 
 import static io.distsync.internal.service.OwnerDeclarations.ownerOf;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distsync.SyncService;
+import io.distsync.SyncStatus;
 import io.distsync.Topic;
+import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -14,30 +15,30 @@ import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.text.TopicName;
 import io.distsync.version.Limits;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The kind {@code topics}: the size, the entries and the latest changes of every topic in the store.
  *
- * <p>An entry offers {@code edit} and {@code delete}, and a topic offers {@code remove}. The topics of recipes and of the library
+ * <p>An entry offers {@code edit}, {@code delete} and {@code revert}. A topic offers {@code create} and {@code remove}, and
+ * {@code set} while it is empty. The topics of recipes and of the library
  * show no values and offer no actions. Only the recipe knows which of its values are secret, and which changes keep its topics
  * consistent. This node cannot tell whether another node uses such a topic.
  */
 public final class TopicInventory implements ResourceKind {
 
-    private static final int MAX_VALUE_BYTES = 256 * 1024;
-    private static final int EXCERPT_BYTES = 256;
     private static final int MAX_PROBLEMS = 10;
 
     private final SyncService service;
@@ -72,12 +73,39 @@ public final class TopicInventory implements ResourceKind {
     @Override
     public ResourcePage list(ResourceQuery query) {
         TopicListing listing = store.listTopics(new TopicFilter("", query.filter()), query.cursor(), query.limit());
+        List<Resource> resources = new ArrayList<>(summaries(listing.topics()));
+        if (listing.next() == null) {
+            summaries(followedHere(query)).stream()
+                    .filter(each -> !each.details().containsKey("head")
+                            && each.problems().isEmpty())
+                    .forEach(resources::add);
+        }
+        return new ResourcePage(resources, listing.next());
+    }
+
+    /** Returns the topics that this node reads or that the filter names, although nobody may have written them. */
+    private List<String> followedHere(ResourceQuery query) {
+        Stream<String> unwritten = service.status().topics().stream()
+                .filter(topic -> topic.isFollowed() || !topic.listeners().isEmpty())
+                .filter(topic -> Objects.requireNonNullElse(topic.position(), topic.version())
+                                .revision()
+                        == 0)
+                .map(SyncStatus.TopicStatus::name);
+        return Stream.concat(Stream.of(query.filter()), unwritten)
+                .filter(name -> name.contains(query.filter())
+                        && Limits.isTopic(name)
+                        && definitionOf(name).isPresent())
+                .distinct()
+                .limit(query.limit())
+                .toList();
+    }
+
+    private List<Resource> summaries(List<String> topics) {
         List<Supplier<Optional<Resource>>> replies = store.forEach(
-                listing.topics(),
+                topics,
                 (admin, topic) ->
                         admin.describe(topic).handle((details, failure) -> () -> listed(topic, details, failure)));
-        return new ResourcePage(
-                replies.stream().flatMap(reply -> reply.get().stream()).toList(), listing.next());
+        return replies.stream().flatMap(reply -> reply.get().stream()).toList();
     }
 
     /** One damaged topic must not hide the others. */
@@ -91,7 +119,17 @@ public final class TopicInventory implements ResourceKind {
         if (cause != null) {
             throw cause instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(cause);
         }
-        return details.map(each -> summary(topic, each).build());
+        return details.map(each -> summary(topic, each))
+                .or(() -> unwritten(topic))
+                .map(Resource.Builder::build);
+    }
+
+    /** Describes a topic that only the application knows. */
+    private Optional<Resource.Builder> unwritten(String topic) {
+        return definitionOf(topic)
+                .map(definition -> Resource.builder(topic, TopicName.given(topic))
+                        .detail("entries", 0L)
+                        .detail("type", definition.type().getTypeName()));
     }
 
     private Resource.Builder summary(String topic, TopicDetails details) {
@@ -112,7 +150,12 @@ public final class TopicInventory implements ResourceKind {
 
     @Override
     public Optional<Resource> find(String id, ResourceQuery query) {
-        return store.describe(Limits.checkTopic(id)).map(details -> describe(id, details, query));
+        return store.describe(Limits.checkTopic(id))
+                .map(details -> describe(id, details, query))
+                .or(() -> unwritten(id).map(resource -> {
+                    offerCreation(0, rulesOf(id), query, resource);
+                    return resource.detail("items", List.of()).build();
+                }));
     }
 
     private Resource describe(String topic, TopicDetails details, ResourceQuery query) {
@@ -120,16 +163,27 @@ public final class TopicInventory implements ResourceKind {
                 new EntrySearch(store, "", query.filter(), query.limit()).inTopic(topic, query.cursor());
         List<Entry> entries = page.hits().stream().map(EntrySearch.Hit::entry).toList();
         boolean isOwned = ownerOf(topic).isPresent();
+        boolean showValues = query.showValues() && !isOwned;
+        Optional<List<Change>> changes =
+                LatestChanges.of(store, topic, isOwned || query.cursor() != null ? "" : query.filter());
         Resource.Builder resource = summary(topic, details)
                 .detail(
                         "items",
                         entries.stream()
-                                .map(entry -> item(entry, query.showValues() && !isOwned))
+                                .map(entry -> StoredValues.describe(entry, showValues))
                                 .toList())
                 .detail("next", page.next())
-                .detail("changes", LatestChanges.of(store, topic).orElse(null));
+                .detail(
+                        "changes",
+                        changes.map(all -> all.stream()
+                                        .map(change -> StoredValues.describe(change, showValues))
+                                        .toList())
+                                .orElse(null));
         if (!isOwned) {
-            inspect(entries, rulesOf(topic), resource);
+            ValueRules rules = rulesOf(topic);
+            inspect(entries, rules, resource);
+            offerReversals(changes.orElse(List.of()), resource);
+            offerCreation(details.entries(), rules, query, resource);
             resource.offer(TopicEditor.removal(details));
         }
         return resource.build();
@@ -138,65 +192,40 @@ public final class TopicInventory implements ResourceKind {
     private static void inspect(List<Entry> entries, ValueRules rules, Resource.Builder resource) {
         int problems = 0;
         for (Entry entry : entries) {
-            byte[] bytes = bytesOf(entry);
+            byte[] bytes = StoredValues.bytesOf(entry.payload());
             Optional<String> problem = bytes == null ? Optional.empty() : rules.problemOf(bytes);
             if (problem.isPresent() && problems++ < MAX_PROBLEMS) {
                 resource.problem("This node cannot decode " + TopicEditor.nameOf(entry.key()) + ": " + problem.get());
             }
-            if (bytes != null && rules.canCheck() && wholeText(bytes) != null) {
+            if (rules.canCheck() && StoredValues.editableText(bytes) != null) {
                 resource.offer(TopicEditor.edit(entry, rules));
             }
             resource.offer(TopicEditor.deletion(entry));
         }
     }
 
-    /** Only a whole value has the key {@code value}, so that no editor writes back an excerpt. */
-    private static Map<String, Object> item(Entry entry, boolean showValue) {
-        Map<String, Object> item = new LinkedHashMap<>();
-        item.put("key", entry.key());
-        item.put("version", entry.version().toString());
-        item.put("leased", entry.leaseId() != null);
-        byte[] bytes = bytesOf(entry);
-        if (bytes == null) {
-            return item;
-        }
-        item.put("bytes", bytes.length);
-        if (showValue) {
-            String text = wholeText(bytes);
-            if (text != null) {
-                item.put("value", text);
-            } else if (isText(bytes)) {
-                item.put("excerpt", new String(bytes, 0, EXCERPT_BYTES, UTF_8));
-            } else {
-                item.put("binary", true);
-                item.put("excerpt", HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, EXCERPT_BYTES)));
+    /** Offers to revert each key that has a value below its newest change. */
+    private static void offerReversals(List<Change> newestFirst, Resource.Builder resource) {
+        Map<String, Change> newest = new HashMap<>();
+        Set<String> offered = new HashSet<>();
+        for (Change change : newestFirst) {
+            Change latest = newest.putIfAbsent(change.key(), change);
+            if (latest != null && StoredValues.bytesOf(change.payload()) != null && offered.add(change.key())) {
+                resource.offer(TopicEditor.reversal(latest));
             }
         }
-        return item;
     }
 
-    /** Returns {@code null} for an object that only local mode can hold. */
-    static byte @Nullable [] bytesOf(Entry entry) {
-        try {
-            return entry.payload().bytes();
-        } catch (IllegalArgumentException notEncodable) {
-            return null;
+    /** A definition does not say whether its topic is a state or a map, so an empty topic offers both. */
+    private static void offerCreation(long entries, ValueRules rules, ResourceQuery query, Resource.Builder resource) {
+        if (!rules.canCheck()) {
+            return;
         }
-    }
-
-    private static @Nullable String wholeText(byte[] bytes) {
-        return bytes.length <= MAX_VALUE_BYTES && isText(bytes) ? new String(bytes, UTF_8) : null;
-    }
-
-    private static boolean isText(byte[] bytes) {
-        try {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .chars()
-                    .allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t');
-        } catch (CharacterCodingException e) {
-            return false;
+        if (entries == 0) {
+            resource.offer(TopicEditor.firstState(rules));
         }
+        resource.offer(TopicEditor.creation(rules))
+                .detail("initialValue", query.showValues() ? StoredValues.editableText(rules.initial()) : null);
     }
 
     @Override
@@ -214,6 +243,8 @@ public final class TopicInventory implements ResourceKind {
         TopicEditor editor = new TopicEditor(store, action);
         switch (action.name()) {
             case "edit" -> editor.edit(rulesOf(topic));
+            case "create", "set" -> editor.create(rulesOf(topic));
+            case "revert" -> editor.revert(rulesOf(topic));
             case "delete" -> editor.delete();
             case "remove" -> editor.remove();
             default -> throw action.unknown();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distsync.Topic;
 import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
 import io.distsync.error.UndecodableStateException;
@@ -12,6 +13,7 @@ import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.codec.JsonSyntax;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +52,21 @@ final class ValueRules {
     /** Returns whether this node can tell at least a malformed value from a well-formed one. */
     boolean canCheck() {
         return format != null || isJson;
+    }
+
+    /** Returns the encoded initial value, if this node knows one. */
+    byte @Nullable [] initial() {
+        try {
+            Object initial = topic == null ? null : topic.initial();
+            return initial == null || format == null ? null : format.encode(initial);
+        } catch (RuntimeException notEncodable) {
+            return null;
+        }
+    }
+
+    /** Returns the options that the application has declared, or the defaults if this node does not know them. */
+    TopicOptions options() {
+        return topic == null ? TopicOptions.defaults() : topic.options();
     }
 
     /** Returns why this node cannot decode a stored value. */
@@ -93,11 +110,14 @@ final class ValueRules {
     private byte[] typed(PayloadFormat<Object> target, byte[] bytes, byte[] stored) {
         ExactFormat<Object> exact = ExactFormat.of(target);
         ExactFormat.Inspection<Object> given;
+        List<String> altered;
+        byte[] replacement;
         try {
             given = exact.inspect(bytes);
-            if (given.unknown().isEmpty() && given.missing().isEmpty()) {
-                return target.encode(given.value());
-            }
+            altered = exact.alteredPaths(bytes, stored);
+            boolean fits =
+                    isJson && given.unknown().isEmpty() && given.missing().isEmpty();
+            replacement = fits ? target.encode(given.value()) : bytes;
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     "the value is no " + type() + ": " + reasonOf(e).replace("the stored", "the"));
@@ -109,7 +129,12 @@ final class ValueRules {
                 stored,
                 ExactFormat.Inspection::unknown);
         refuse("lacks properties of " + type(), given, exact, stored, ExactFormat.Inspection::missing);
-        return bytes;
+        if (!altered.isEmpty()) {
+            throw new IllegalArgumentException(
+                    type() + " would not keep " + (altered.contains("") ? "the value" : named(altered))
+                            + " as it is written; check for null, quotes, too many digits, repeated elements and the rules of its constructor");
+        }
+        return replacement;
     }
 
     private static void refuse(
@@ -125,12 +150,16 @@ final class ValueRules {
             // The replacement of an undecodable value must match the type exactly.
         }
         if (!paths.isEmpty()) {
-            throw new IllegalArgumentException("the value " + fault + ": "
-                    + paths.stream()
-                            .limit(MAX_NAMED_PROPERTIES)
-                            .map(Text::quote)
-                            .toList());
+            throw new IllegalArgumentException("the value " + fault + ": " + named(paths));
         }
+    }
+
+    private static String named(Collection<String> paths) {
+        return paths.stream()
+                .limit(MAX_NAMED_PROPERTIES)
+                .map(Text::quote)
+                .toList()
+                .toString();
     }
 
     private static Set<String> withoutIndexes(List<String> paths) {

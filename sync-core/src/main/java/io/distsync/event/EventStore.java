@@ -470,7 +470,11 @@ public final class EventStore<E> implements AutoCloseable {
      *     erased; see {@link #eraseAcceptingLoss}
      */
     public boolean erase(String stream, long number) {
-        return erasures.erase(ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), false);
+        return FailureCauses.of(log)
+                .erasing(
+                        stream,
+                        () -> erasures.erase(
+                                ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), false));
     }
 
     /**
@@ -481,7 +485,11 @@ public final class EventStore<E> implements AutoCloseable {
      * @return true if the event or the snapshot was removed, and false if no data was removed
      */
     public boolean eraseAcceptingLoss(String stream, long number) {
-        return erasures.erase(ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), true);
+        return FailureCauses.of(log)
+                .erasing(
+                        stream,
+                        () -> erasures.erase(
+                                ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), true));
     }
 
     /**
@@ -495,10 +503,15 @@ public final class EventStore<E> implements AutoCloseable {
      * @throws IllegalArgumentException if the replacement is too large, or its class has no type name
      */
     public boolean redact(String stream, long number, E replacement, Map<String, String> metadata) {
-        return erasures.redact(
-                ArgumentChecks.stream(stream),
-                ArgumentChecks.atLeast("number", number, 1),
-                log.encode(Objects.requireNonNull(replacement, "replacement"), ArgumentChecks.metadata(metadata)));
+        return FailureCauses.of(log)
+                .erasing(
+                        stream,
+                        () -> erasures.redact(
+                                ArgumentChecks.stream(stream),
+                                ArgumentChecks.atLeast("number", number, 1),
+                                log.encode(
+                                        Objects.requireNonNull(replacement, "replacement"),
+                                        ArgumentChecks.metadata(metadata))));
     }
 
     /**
@@ -516,8 +529,11 @@ public final class EventStore<E> implements AutoCloseable {
      *     or has parked one of its events
      */
     public boolean deleteStream(String stream, Expected expected) {
-        return new StreamDeleter(log.topic(), projections, ArgumentChecks.stream(stream))
-                .delete(Objects.requireNonNull(expected, "expected"));
+        return FailureCauses.of(log)
+                .erasing(
+                        stream,
+                        () -> new StreamDeleter(log.topic(), projections, ArgumentChecks.stream(stream))
+                                .delete(Objects.requireNonNull(expected, "expected")));
     }
 
     /**

@@ -237,6 +237,7 @@ final class GenerationWriter<E> {
             backOff = tenure.control().wakeAfter(attempts.delay());
             if (attempts.failures() == 1) {
                 tenure.logRetry(progress.failingAt(failed).retryProblem(), failure);
+                FailureCauses.report(definition, event, failure);
             }
         }
     }
@@ -286,6 +287,9 @@ final class GenerationWriter<E> {
     private void giveUp(StoredEvent event, FailedEvent failed, Throwable failure) throws SQLException {
         FailurePolicy policy = policyFor(event, failure);
         Progress next = progress.afterFailure(failed, policy);
+        if (policy != FailurePolicy.SKIP) {
+            FailureCauses.report(definition, event, failure);
+        }
         if (next.halted()) {
             halt(next, next.problem(), failure);
             return;
@@ -333,6 +337,7 @@ final class GenerationWriter<E> {
                 save(progress.withoutParked(parked::equals));
             } else {
                 logOmitted(Progress.name(parked), FailurePolicy.PARK, failure);
+                FailureCauses.report(definition, found.get(0), failure);
             }
         }
     }

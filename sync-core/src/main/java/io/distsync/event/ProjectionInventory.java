@@ -16,6 +16,8 @@ import io.distsync.event.internal.read.Lag;
 import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.node.NodeInventory;
+import io.distsync.internal.node.StoredNode;
 import io.distsync.internal.text.TopicName;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The kind {@code projections}, for the projections and event handlers of all event stores. An id is {@code KEY@STORE}, with the
  * key of the {@link ProjectionRecord}. The owner of a shared read model reports its progress every 100 ms.
  */
-final class ProjectionInventory implements ResourceKind {
+final class ProjectionInventory implements ResourceKind, StoredNode.Contributor {
 
     private static final String PREFIX = ProjectionRegistry.OWNER.prefix();
 
@@ -59,6 +62,10 @@ final class ProjectionInventory implements ResourceKind {
      */
     private record Subject(
             String topic, String key, @Nullable Projection own) {
+
+        String id() {
+            return key + "@" + topic.substring(PREFIX.length());
+        }
 
         String storeName() {
             return own != null
@@ -97,17 +104,38 @@ final class ProjectionInventory implements ResourceKind {
         return "projections";
     }
 
+    /** Publishes what the stored records lack: the stalls, and the failures of read models in memory. */
+    @Override
+    public StoredNode addTo(StoredNode node) {
+        Map<String, String> problems = new TreeMap<>();
+        local.get()
+                .forEach(own -> Optional.ofNullable(
+                                own.definition().model().isShared()
+                                        ? null
+                                        : own.knownRecord().problem())
+                        .or(() -> Optional.ofNullable(own.stallProblem()))
+                        .ifPresent(problem -> problems.put(new Subject(topicOf(own), own.key(), own).id(), problem)));
+        return node.withProblems(name(), problems);
+    }
+
+    private Map<String, String> reportedProblems() {
+        return new NodeInventory(service).problemsOf(name());
+    }
+
     @Override
     public ResourcePage list(ResourceQuery query) {
         Set<String> known = local.get().map(ProjectionInventory::topicOf).collect(Collectors.toSet());
         EntrySearch.Hits page =
                 new EntrySearch(store, "", query.filter(), query.limit()).inTopics(PREFIX, known, query.cursor());
         PayloadFormat<ProjectionRecord> format = format();
+        Map<String, String> reported = page.hits().isEmpty() ? Map.of() : reportedProblems();
         return new ResourcePage(
                 page.hits().stream()
                         .map(hit -> describe(
                                 subject(hit.topic(), hit.entry().key()),
-                                hit.entry().payload().value(format)))
+                                hit.entry().payload().value(format),
+                                reported,
+                                query))
                         .toList(),
                 page.next());
     }
@@ -115,7 +143,8 @@ final class ProjectionInventory implements ResourceKind {
     @Override
     public Optional<Resource> find(String id, ResourceQuery query) {
         Subject subject = subject(id);
-        return entryOf(subject).map(entry -> describe(subject, entry.payload().value(format())));
+        return entryOf(subject)
+                .map(entry -> describe(subject, entry.payload().value(format()), reportedProblems(), query));
     }
 
     private PayloadFormat<ProjectionRecord> format() {
@@ -152,18 +181,19 @@ final class ProjectionInventory implements ResourceKind {
                 projection.definition().events().name());
     }
 
-    private Resource describe(Subject subject, ProjectionRecord stored) {
+    private Resource describe(
+            Subject subject, ProjectionRecord stored, Map<String, String> reported, ResourceQuery query) {
+        String elsewhere = stored.commands().stopped() ? null : reported.get(subject.id());
+        boolean stalled = subject.stallProblem() != null || (elsewhere != null && !stored.lacksCheckpoint());
         ProjectionRecord record = subject.withReport(stored);
         Progress active = record.report().active();
         boolean hasOwners = !stored.lacksCheckpoint() && subject.isNamed();
         String owner = subject.isNamed() ? ownerOf(elections, subject.storeName(), subject.key()) : null;
         boolean abandoned = hasOwners && owner == null && !record.commands().stopped();
-        Resource.Builder resource = Resource.builder(
-                        subject.key() + "@" + subject.topic().substring(PREFIX.length()),
-                        ProjectionDefinition.nameOf(subject.key()))
+        Resource.Builder resource = Resource.builder(subject.id(), ProjectionDefinition.nameOf(subject.key()))
                 .detail("type", subject.isHandler() ? "handler" : "projection")
                 .detail("store", subject.storeName())
-                .detail("state", stateOf(subject, record, abandoned, owner != null || subject.own() != null))
+                .detail("state", stateOf(record, stalled, abandoned, owner != null || subject.own() != null))
                 .detail("owner", owner)
                 .detail("version", record.serving());
         if (!record.lacksCheckpoint()) {
@@ -179,7 +209,11 @@ final class ProjectionInventory implements ResourceKind {
                     subject.own().timeWithoutProgress().toSeconds());
         }
         resource.detail("rebuild", record.rebuild() == null ? null : rebuild(subject, record.rebuild()));
-        problems(subject, record, abandoned).forEach(resource::problem);
+        List<String> problems = problems(subject, record, abandoned, elsewhere);
+        problems.forEach(resource::problem);
+        if (query.showValues() && !problems.isEmpty()) {
+            causeOf(subject, problems, active).ifPresent(resource::problem);
+        }
         boolean trimmed = isTrimmed(subject);
         for (ProjectionCommand command : ProjectionCommand.values()) {
             command.offer(record, subject.isHandler(), trimmed).ifPresent(resource::offer);
@@ -188,9 +222,9 @@ final class ProjectionInventory implements ResourceKind {
     }
 
     /** The state is unknown if the read model is in the memory of other nodes. */
-    private static String stateOf(Subject subject, ProjectionRecord record, boolean abandoned, boolean observable) {
+    private static String stateOf(ProjectionRecord record, boolean stalled, boolean abandoned, boolean observable) {
         ProjectionStatus.State state = abandoned ? ProjectionStatus.State.WAITING : record.state();
-        if (state == ProjectionStatus.State.RUNNING && subject.stallProblem() != null) {
+        if (state == ProjectionStatus.State.RUNNING && stalled) {
             return "STALLED";
         }
         return state == ProjectionStatus.State.WAITING && record.lacksCheckpoint() && !observable
@@ -198,7 +232,19 @@ final class ProjectionInventory implements ResourceKind {
                 : state.name();
     }
 
-    private static List<String> problems(Subject subject, ProjectionRecord record, boolean abandoned) {
+    /** The stored cause may belong to a failure that is over. */
+    private Optional<String> causeOf(Subject subject, List<String> problems, Progress active) {
+        return new FailureCauses(service, subject.storeName())
+                .find(subject.key())
+                .filter(cause -> Stream.concat(
+                                problems.stream(), active.parked().stream().map(Progress::name))
+                        .anyMatch(text -> text.contains(cause.subject())))
+                .map(cause -> "The cause" + (cause.stream().isEmpty() ? "" : " for " + cause.subject()) + ": "
+                        + cause.text());
+    }
+
+    private static List<String> problems(
+            Subject subject, ProjectionRecord record, boolean abandoned, @Nullable String elsewhere) {
         List<String> problems = new ArrayList<>();
         String problem = record.problemFor(subject.version(record));
         if (problem == null
@@ -211,6 +257,8 @@ final class ProjectionInventory implements ResourceKind {
         }
         if (problem != null) {
             problems.add("It cannot continue: " + problem + ".");
+        } else if (elsewhere != null && !abandoned) {
+            problems.add("A problem is reported " + elsewhere + ".");
         }
         if (abandoned) {
             problems.add("No node runs it, and its checkpoint prevents the trimming of later events.");

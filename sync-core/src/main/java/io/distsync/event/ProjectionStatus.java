@@ -60,7 +60,7 @@ public record ProjectionStatus(
     /**
      * An event that a projection could not apply.
      *
-     * @param exception the class of the exception. Its message may quote the event, so only the log contains it
+     * @param exception the class of the exception. Its message may quote the event, so only the log and the inventory contain it
      */
     public record FailedEvent(String stream, long number, Version position, String exception) {}
 }

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
@@ -51,5 +52,13 @@ record Tenure<E>(
 
     void logRetry(String problem, Throwable cause) {
         LogEvent.PROJECTION_RETRYING.on(log).setCause(cause).log("Projection {} retries: {}", definition, problem);
+    }
+
+    /** Logs an outage, and stores its cause unless the store itself has failed. */
+    void reportOutage(String problem, Throwable cause) {
+        logRetry(problem, cause);
+        if (!(cause instanceof SyncException)) {
+            FailureCauses.report(definition, null, cause);
+        }
     }
 }

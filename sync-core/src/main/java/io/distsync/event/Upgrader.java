@@ -200,7 +200,7 @@ final class Upgrader<E> implements Runnable {
             return;
         }
         if (retries == 0) {
-            tenure.logRetry("its upgrade cannot continue", failure);
+            tenure.reportOutage("its upgrade cannot continue", failure);
         }
         try {
             if (report == null) {

@@ -11,6 +11,7 @@ import io.distsync.internal.recipe.CurrentRun;
 import io.distsync.internal.recipe.FinishableRun;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.internal.service.RecipeMap;
+import io.distsync.internal.text.FailureText;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
 import io.distsync.job.SlotWriter.Context;
@@ -218,7 +219,9 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
             return ending(stop.outcome(), stop.detail());
         }
         if (failure != null) {
-            return ending(draining ? JobOutcome.INTERRUPTED : JobOutcome.FAILED, failure.toString());
+            return ending(
+                    draining ? JobOutcome.INTERRUPTED : JobOutcome.FAILED,
+                    FailureText.of(failure, JobRule.MAX_DETAIL_LENGTH));
         }
         if (joined) { // The fence corrects this outcome if the transaction has committed.
             return ending(JobOutcome.FAILED, "the transaction that was to finish the run has rolled back");

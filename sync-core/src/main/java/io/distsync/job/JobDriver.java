@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -71,7 +72,7 @@ final class JobDriver implements JobView.Observer {
     private final Agenda<String> agenda = new Agenda<>();
     private final Set<String> unregistered = new LinkedHashSet<>();
     private final Map<String, Step> steps = new HashMap<>();
-    private final Map<String, JobAttempt> attempts = new HashMap<>();
+    private final Map<String, JobAttempt> attempts = new ConcurrentHashMap<>();
     private final Map<String, Integer> retries = new HashMap<>();
     private final List<Condition> conditions = new ArrayList<>();
     private final LostPauses lostPauses = new LostPauses();
@@ -105,6 +106,14 @@ final class JobDriver implements JobView.Observer {
 
     List<JobStatus> status() {
         return JobReport.of(view, jobs, attempts, context.clock());
+    }
+
+    /** Returns the names of the jobs whose tasks hang. Any thread may call it. */
+    List<String> hangingJobs() {
+        return attempts.values().stream()
+                .filter(attempt -> attempt.problem() != null)
+                .map(JobAttempt::job)
+                .toList();
     }
 
     /** Returns a number that grows with each step. */

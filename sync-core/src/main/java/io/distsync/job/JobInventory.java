@@ -12,6 +12,8 @@ import io.distsync.backend.Selection;
 import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.node.NodeInventory;
+import io.distsync.internal.node.StoredNode;
 import io.distsync.internal.text.TopicName;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.version.Limits;
@@ -28,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,35 +41,54 @@ import org.jspecify.annotations.Nullable;
  * <p>An action is bound to the version of the job's definition. Each action changes that entry, so none can be repeated by
  * mistake. A run does not change it, so even a job that runs every second can be paused.
  */
-final class JobInventory implements ResourceKind {
+final class JobInventory implements ResourceKind, StoredNode.Contributor {
 
     private static final int MAX_RUNS = 100;
 
     private final SyncJobs own;
+    private final JobDriver driver;
     private final Context context;
     private final SyncService service;
     private final StoreAccess store;
     private final String prefix;
 
     /** @param prefix the prefix of the topics of all namespaces */
-    JobInventory(SyncJobs own, String prefix) {
+    JobInventory(SyncJobs own, JobDriver driver, String prefix) {
         this.own = own;
+        this.driver = driver;
         this.context = own.context();
         this.service = context.runtime().service();
         this.store = new StoreAccess(service);
         this.prefix = prefix;
     }
 
-    /** A stored job. {@code local} is its status on this node, if this node has scheduled it. */
+    /** A stored job. {@code local} is its status on this node, if this node has scheduled it. {@code reported} is a problem that a node has published. */
     private record Found(
             String topic,
             StoredJob stored,
             JobStatus status,
-            @Nullable JobStatus local) {}
+            @Nullable JobStatus local,
+            @Nullable String reported) {}
 
     @Override
     public String name() {
         return "jobs";
+    }
+
+    @Override
+    public StoredNode addTo(StoredNode node) {
+        return node.withProblems(
+                name(),
+                driver.hangingJobs().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        job -> idOf(context.topic().name(), job),
+                                        job ->
+                                                "its task has exceeded its time and has not returned; take a thread dump there")));
+    }
+
+    private String idOf(String topic, String job) {
+        return job + "@" + topic.substring(prefix.length());
     }
 
     @Override
@@ -105,13 +128,19 @@ final class JobInventory implements ResourceKind {
             return List.of();
         }
         JobClock clock = storeClock();
+        Map<String, String> reported = new NodeInventory(service).problemsOf(name());
         Map<String, JobStatus> local = new HashMap<>();
         if (topic.equals(context.topic().name())) {
             own.status().stream().filter(JobStatus::local).forEach(status -> local.put(status.name(), status));
         }
         return new JobReader(store, service.codec())
                 .read(topic, definitions).stream()
-                        .map(stored -> new Found(topic, stored, JobReport.of(stored, clock), local.get(stored.name())))
+                        .map(stored -> new Found(
+                                topic,
+                                stored,
+                                JobReport.of(stored, clock),
+                                local.get(stored.name()),
+                                reported.get(idOf(topic, stored.name()))))
                         .toList();
     }
 
@@ -127,8 +156,7 @@ final class JobInventory implements ResourceKind {
         boolean paused = status.state() == JobStatus.State.PAUSED;
         boolean orphaned = status.state() == JobStatus.State.ORPHANED && job.local() == null;
 
-        Resource.Builder resource = Resource.builder(
-                        status.name() + "@" + job.topic().substring(prefix.length()), status.name())
+        Resource.Builder resource = Resource.builder(idOf(job.topic(), status.name()), status.name())
                 .detail("namespace", TopicName.given(job.topic()).substring(prefix.length()))
                 .detail("schedule", status.schedule())
                 .detail("state", stateOf(job).name())
@@ -149,18 +177,37 @@ final class JobInventory implements ResourceKind {
             resource.problem("The job is overdue by " + overdue(status) + ".");
         }
         if (status.failures() > 0 && !paused) {
-            resource.problem("The job is failing. Failed attempts since its last success: " + status.failures() + ".");
+            resource.problem("The job is failing. Failed attempts since its last success: " + status.failures() + "."
+                    + causeOf(job, query));
         }
         if (job.local() != null && job.local().problem() != null) {
             resource.problem("This node cannot run the job: " + job.local().problem());
+        } else if (job.reported() != null) {
+            resource.problem("The job hangs " + job.reported() + ".");
         }
         offers(job, paused).forEach(resource::offer);
         return resource;
     }
 
-    /** Only this node knows that it has the job, or that a task hangs after the end of its attempt. */
+    /** The latest item of the history may be a missed due time, or the success of another shard. */
+    private String causeOf(Found job, ResourceQuery query) {
+        Predicate<JobRecord> failed = record -> record.outcome().isFailure();
+        return Optional.ofNullable(job.status().last())
+                .filter(failed)
+                .or(() -> new JobReader(store, service.codec())
+                        .history(job.topic(), job.status().name()).stream()
+                                .filter(failed)
+                                .findFirst())
+                .map(record -> " The latest cause, on " + record.node() + ": " + detailOf(record, query))
+                .orElse("");
+    }
+
+    /** The stored entries show neither that this node has the job, nor that a task hangs after the end of its attempt. */
     private static JobStatus.State stateOf(Found job) {
         JobStatus.State stored = job.status().state();
+        if (job.reported() != null && stored != JobStatus.State.PAUSED) {
+            return JobStatus.State.RUNNING;
+        }
         JobStatus local = job.local();
         if (local == null || stored == JobStatus.State.PAUSED || stored == JobStatus.State.RUNNING) {
             return stored;

@@ -20,7 +20,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     private static final long LONGEST_BACKOFF_MILLIS = 3_600_000;
     private static final long MAX_OVERRUN_MILLIS = 300_000;
     private static final long LONGEST_RUN_MILLIS = 3_600_000;
-    private static final int MAX_DETAIL_LENGTH = 200;
+    static final int MAX_DETAIL_LENGTH = 200;
 
     /**
      * The stored facts of a slot.

@@ -218,7 +218,7 @@ public final class SyncJobs implements AutoCloseable {
 
     /** Returns the kind {@code jobs}, which lists and commands the stored jobs of all namespaces. */
     public ResourceKind inventory() {
-        return new JobInventory(this, OWNER.prefix());
+        return new JobInventory(this, driver, OWNER.prefix());
     }
 
     Context context() {

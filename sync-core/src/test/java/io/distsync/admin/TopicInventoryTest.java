@@ -51,7 +51,7 @@ class TopicInventoryTest {
             Resource topic = new KindUnderTest(TopicInventory.of(service)).withValues("threads");
 
             assertThat(KindUnderTest.column(topic, "items", "value")).containsOnlyNulls();
-            assertThat(KindUnderTest.verbs(topic)).containsExactly("delete", "remove");
+            assertThat(KindUnderTest.verbs(topic)).containsExactly("delete", "create", "remove");
         }
     }
 

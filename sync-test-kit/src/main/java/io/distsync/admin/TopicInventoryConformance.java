@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.DistributedSync;
 import io.distsync.LeaseOptions;
@@ -37,13 +39,14 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The conformance suite of the kinds {@code topics} and {@code nodes}. */
+/** The conformance suite of the kinds {@code topics} and {@code nodes}. It is long because it has the cases of each action. */
 @Tag("topic-inventory")
 public abstract class TopicInventoryConformance extends RecipeConformance {
 
     record Limit(int requests, String note) {}
 
     private static final Limit SECRET = new Limit(1, "secret");
+    private static final String SEVEN = "{\"requests\":7,\"note\":\"\"}";
 
     private final class Node extends RecipeNodes.Node {
 
@@ -161,7 +164,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
 
         assertThat(column(topic, "items", "value")).containsOnlyNulls();
         assertThat(column(topic, "items", "excerpt")).containsExactly("00ff", '"' + "x".repeat(255));
-        assertThat(verbs(topic)).containsExactly("delete", "delete", "remove");
+        assertThat(verbs(topic)).containsExactly("delete", "delete", "create", "remove");
     }
 
     @Test
@@ -200,11 +203,18 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         Node stranger = new Node();
         owner.service().send(limits(), SECRET);
         Map<String, String> faults = Map.of(
-                "{\"requests\":2,\"note\":\"secret\",\"reqests\":3}", "does not declare: [reqests]",
-                "{\"note\":\"secret\"}", "lacks properties",
-                "{\"requests\":\"secret\",\"note\":\"\"}", "in property 'requests'",
-                "{\"requests\":2.5,\"note\":\"\"}", "in property 'requests'",
-                "{\"requests\":2,\"requests\":3,\"note\":\"\"}", "repeats a name");
+                "{\"requests\":2,\"note\":\"secret\",\"reqests\":3}",
+                "does not declare: [reqests]",
+                "{\"note\":\"secret\"}",
+                "lacks properties",
+                "{\"requests\":null,\"note\":\"secret\"}",
+                "would not keep [requests]",
+                "{\"requests\":\"secret\",\"note\":\"\"}",
+                "in property 'requests'",
+                "{\"requests\":2.5,\"note\":\"\"}",
+                "in property 'requests'",
+                "{\"requests\":2,\"requests\":3,\"note\":\"\"}",
+                "repeats a name");
 
         faults.forEach((value, problem) -> assertThatIllegalArgumentException()
                 .isThrownBy(() -> owner.edit(limits(), value))
@@ -304,7 +314,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
             assertThat(topic.details()).containsEntry("owner", prefix);
             assertThat(topic.toString()).doesNotContain("secret");
             assertThat(verbs(topic)).isEmpty();
-            for (String verb : List.of("edit", "delete", "remove")) {
+            for (String verb : List.of("edit", "create", "set", "revert", "delete", "remove")) {
                 Action action = new Action("topics", id, verb, "key", version, Map.of("value", "1", "confirm", id));
                 assertThatThrownBy(() -> node.topics.kind().perform(action)).isInstanceOf(RejectedException.class);
             }
@@ -312,9 +322,11 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("O36: a removal needs the head that was seen, deletes all entries, and makes the store drop the topic")
+    @DisplayName(
+            "O36: a removal needs the head that was seen, deletes all entries and logged values, and makes the store drop the topic")
     void removal() {
         Node node = new Node();
+        assumePurge(node);
         String id = limits().name();
         SyncMap<Limit> map = node.service().map(limits().withRetention(TopicOptions.Retention.everything()));
         fill(map, 0, 300);
@@ -328,6 +340,13 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         node.topics.kind().perform(removal.withArgument("confirm", id));
 
         assertThat(node.store.peek(id, Selection.first("", 1)).entries()).isEmpty();
+        assertThat(node.topics
+                        .kind()
+                        .find(id, ResourceQuery.defaults().withValues().withFilter("k10300"))
+                        .toString())
+                .doesNotContain("secret");
+        assertThat(node.store.describe(id).orElseThrow().options().idleMillis()).isEqualTo(600_000);
+        shortenIdleTime(node, id);
         awaitDrop(node, id);
     }
 
@@ -335,21 +354,98 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     @DisplayName("O36: a topic that is written after its removal keeps its new entries")
     void writeAfterRemoval() {
         Node node = new Node();
+        assumePurge(node);
+        Topic<Limit> edited = limits().withName(nodes.unique("edited"));
         Topic<Limit> sent = limits().withName(nodes.unique("sent"));
         Topic<Limit> updated = limits().withName(nodes.unique("updated")).withInitial(() -> new Limit(0, ""));
-        for (Topic<Limit> topic : List.of(sent, updated, limits())) {
+        for (Topic<Limit> topic : List.of(sent, updated, edited, limits())) {
             node.service().send(topic, SECRET);
             node.topics
                     .kind()
                     .perform(node.topics.offered(topic.name(), "remove").withArgument("confirm", topic.name()));
         }
 
+        List.of(sent, updated, limits()).forEach(topic -> shortenIdleTime(node, topic.name()));
         node.service().send(sent, SECRET);
+        KindUnderTest stranger = new Node().topics;
+        stranger.kind().perform(stranger.offered(edited.name(), "set").withArgument("value", SEVEN));
         node.service().optimisticUpdate(updated, limit -> new Limit(2, ""));
 
         awaitDrop(node, limits().name());
         assertThat(node.service().fetchLatest(sent)).isPresent();
+        assertThat(node.store.describe(edited.name()).orElseThrow().options().idleMillis())
+                .isEqualTo(Long.MAX_VALUE);
         assertThat(node.service().fetchLatest(updated)).isPresent();
+    }
+
+    /** A fixture may be unable to move the clock of idle topics. */
+    private static void shortenIdleTime(Node node, String topic) {
+        node.store.await(node.store
+                .admin()
+                .purge(topic, node.store.peek(topic, Selection.none()).head(), 1_000));
+    }
+
+    private void assumePurge(Node node) {
+        assumeTrue(
+                catchThrowable(() -> node.store.await(node.store.admin().purge(limits().name(), Version.ABSENT, 1)))
+                        == null,
+                "the backend cannot purge");
+    }
+
+    @Test
+    @DisplayName("O43: an operator sets a state that was never written and creates an entry, but replaces neither")
+    void creation() {
+        Node node = new Node();
+        String id = limits().name();
+        try (DistributedSync<Limit> view = node.service().sync(limits().withInitial(() -> SECRET))) {
+            assertThat(node.topics.all(ResourceQuery.defaults().withFilter(id.substring(1))))
+                    .extracting(Resource::id)
+                    .containsExactly(id);
+            assertThat(node.topics.get(id).toString()).doesNotContain("secret");
+            assertThat(node.topics.withValues(id).details().get("initialValue"))
+                    .asString()
+                    .contains("secret");
+
+            Action set = node.topics.offered(id, "set").withArgument("value", SEVEN);
+            node.topics.kind().perform(set);
+
+            eventually().until(() -> view.get().requests() == 7);
+            node.topics.assertStale(set);
+        }
+        Action withoutKey = node.topics.offered(id, "create").withArgument("value", SEVEN);
+        assertThatIllegalArgumentException().isThrownBy(() -> node.topics.kind().perform(withoutKey));
+        Action create = new Action("topics", id, "create", "a", withoutKey.expected(), withoutKey.arguments());
+        node.topics.kind().perform(create);
+        node.topics.assertStale(create);
+        assertThat(column(node.topics.withValues(id), "items", "value")).containsExactly(SEVEN, SEVEN);
+        node.topics.assertStale(
+                new Action("topics", id + "-misspelt", "create", "a", create.expected(), create.arguments()));
+    }
+
+    @Test
+    @DisplayName("O44: a deleted or replaced value returns from the log, unless the entry has changed again")
+    void reversal() {
+        SyncMap<Limit> map = new Node().service().map(limits());
+        String first = map.put("a", SECRET).version().toString();
+        map.remove("a");
+        fill(map, 0, 100);
+        KindUnderTest topics = new Node().topics;
+        String id = limits().name();
+        Resource found =
+                topics.kind().find(id, ResourceQuery.defaults().withFilter("a")).orElseThrow();
+        assertThat(column(found, "changes", "version")).hasSize(2).endsWith(first);
+        assertThat(found.toString()).doesNotContain("secret");
+
+        Action revert = Action.of("topics", found, found.actions().get(0)).withArgument("version", first);
+        topics.assertStale(revert.withArgument(
+                "version", map.get("k10000").orElseThrow().version().toString()));
+        topics.kind().perform(revert);
+        assertThat(map.get("a").orElseThrow().value()).isEqualTo(SECRET);
+
+        map.put("a", new Limit(2, ""));
+        topics.assertStale(revert);
+        topics.kind().perform(topics.offered(id, "revert").withArgument("version", first));
+        assertThat(map.get("a").orElseThrow().value()).isEqualTo(SECRET);
     }
 
     /** A store may need several sweeps to find that a topic has no subscriber. */
@@ -401,6 +497,6 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     private StoredNode described(String name, long version, Map<String, Long> rejected) {
         StoredNode.ConfigUse config =
                 new StoredNode.ConfigUse(nodes.unique("shop"), Map.of("default", version), rejected, true);
-        return new StoredNode(nodes.unique(name), "host", "shop", "1.2", "test", 0, config, Map.of());
+        return new StoredNode(nodes.unique(name), "host", "shop", "1.2", "test", 0, config, Map.of(), null);
     }
 }

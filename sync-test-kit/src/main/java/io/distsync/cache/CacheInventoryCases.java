@@ -44,7 +44,7 @@ abstract class CacheInventoryCases extends CacheTestCase {
     void nodeWithoutTheCache() {
         Node user = node();
         StoredNode.Contributor opened = (StoredNode.Contributor) inventory(user).kind();
-        StoredNode plain = new StoredNode("user", "", "", "", "", 0, null, Map.of());
+        StoredNode plain = new StoredNode("user", "", "", "", "", 0, null, Map.of(), null);
         try (SyncCaches none = SyncCaches.using(node().service);
                 NodeEntry entry = new NodeEntry(user.service, () -> opened.addTo(plain), new VirtualTime())) {
             KindUnderTest caches = new KindUnderTest(none.inventory(Map::of));

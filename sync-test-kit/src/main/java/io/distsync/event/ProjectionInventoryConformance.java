@@ -8,7 +8,9 @@ import io.distsync.admin.KindUnderTest;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.error.RejectedException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -112,5 +114,52 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
                 .doesNotContainKey("lagEvents");
         local.perform(id("sum"), "skip");
         when(local, id("sum"), "lagEvents", 0L);
+    }
+
+    @Test
+    @DisplayName("O45: any node shows the cause of a failure if it shows values, until the stream has an erasure")
+    void cause() {
+        KindUnderTest remote = inventory(new Node());
+        Node node = new Node();
+        start(node, Kind.MAP, FailurePolicy.STOP, event -> {
+            throw new IllegalStateException("long ".repeat(500), new ArithmeticException("secret"));
+        });
+        node.book("a", 1);
+        node.book("b", 1);
+
+        assertThat(when(remote, id("sum"), "state", "FAILED").toString())
+                .contains("IllegalStateException")
+                .doesNotContain("secret");
+        node.store.erase("b", 1);
+        assertThat(remote.withValues(id("sum")).problems())
+                .last()
+                .asString()
+                .endsWith("caused by java.lang.ArithmeticException: secret");
+
+        node.store.erase("a", 1);
+        assertThat(remote.withValues(id("sum")).toString()).doesNotContain("secret");
+    }
+
+    @Test
+    @DisplayName("O45: the cause is not kept if the event was erased during the last attempt")
+    void causeOfAnErasedEvent() {
+        Node node = new Node();
+        KindUnderTest projections = inventory(node);
+        AtomicInteger attempts = new AtomicInteger();
+        EventHandlerOptions options =
+                EventHandlerOptions.fromBeginning().withRetryTime(Duration.ZERO).withFailurePolicy(FailurePolicy.STOP);
+        node.store
+                .blockingHandler("mail", options, (event, token) -> {
+                    if (attempts.incrementAndGet() == 3) {
+                        node.store.erase("a", 1);
+                    }
+                    throw new IllegalStateException("secret");
+                })
+                .start(node.elections);
+        node.book("a", 1);
+
+        when(projections, id("mail (event handler)"), "state", "FAILED");
+        assertThat(projections.withValues(id("mail (event handler)")).toString())
+                .doesNotContain("secret");
     }
 }

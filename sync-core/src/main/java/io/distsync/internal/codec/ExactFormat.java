@@ -107,6 +107,15 @@ public final class ExactFormat<T> {
                 () -> PropertyPaths.missing(reading.form(), reading.value(), bytes));
     }
 
+    /**
+     * Returns the paths of the parts of an edit that the type reads as something else. The whole value has the empty path.
+     *
+     * @param stored the value before the edit. The alterations that it already has are not reported
+     */
+    public List<String> alteredPaths(byte[] edited, byte[] stored) {
+        return json == null ? List.of() : Alterations.of(json.reader(), edited, stored);
+    }
+
     /** Returns the paths of the value's fields that the JSON codec does not store, such as those without a getter. */
     public List<String> unstoredFields(T value) {
         return json == null ? List.of() : PropertyPaths.unstored(json.usualForm(), value);

@@ -110,7 +110,7 @@ final class Outline {
             return path().isEmpty() ? name : path() + "." + name;
         }
 
-        private String path() {
+        String path() {
             if (parent == null) {
                 return "";
             }

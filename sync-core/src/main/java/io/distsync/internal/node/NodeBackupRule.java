@@ -3,7 +3,7 @@ package io.distsync.internal.node;
 import io.distsync.backup.BackupRule;
 import java.util.List;
 
-/** Keeps the list of nodes out of backups, and keeps a restore from mistaking it for data. */
+/** Keeps the list of nodes and their reports out of backups, and keeps a restore from mistaking them for data. */
 public final class NodeBackupRule implements BackupRule {
 
     @Override
@@ -13,6 +13,6 @@ public final class NodeBackupRule implements BackupRule {
 
     @Override
     public boolean isTransient(String topic) {
-        return topic.equals(NodeEntry.TOPIC);
+        return topic.startsWith(NodeEntry.TOPIC);
     }
 }

@@ -64,6 +64,19 @@ public final class NodeInventory implements ResourceKind {
         return nodes;
     }
 
+    /** Reads the problems that the nodes publish for a kind, by id. Each has the form {@code on NODE: PROBLEM}. */
+    public Map<String, String> problemsOf(String kind) {
+        Map<String, String> found = new HashMap<>();
+        for (StoredNode node : read().values()) {
+            if (node.problems() != null) {
+                node.problems()
+                        .getOrDefault(kind, Map.of())
+                        .forEach((id, text) -> found.putIfAbsent(id, "on " + node.name() + ": " + text));
+            }
+        }
+        return found;
+    }
+
     private List<Resource> resources() {
         Map<String, StoredNode> nodes = read();
         Map<List<String>, Long> newest = new HashMap<>();

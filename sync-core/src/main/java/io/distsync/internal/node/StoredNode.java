@@ -1,6 +1,9 @@
 package io.distsync.internal.node;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis the start of the node, by its own clock
  * @param config its live configuration, or {@code null} if it has none
  * @param caches its open caches, by name
+ * @param problems the problems that only the node can observe, by kind and id, or {@code null} if it has none
  */
 public record StoredNode(
         String name,
@@ -18,7 +22,10 @@ public record StoredNode(
         String mode,
         long sinceMillis,
         @Nullable ConfigUse config,
-        Map<String, CacheUse> caches) {
+        Map<String, CacheUse> caches,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Map<String, String>> problems) {
+
+    private static final int MAX_PROBLEMS = 50;
 
     /** A part of a node that adds to its description. It answers from memory. */
     @FunctionalInterface
@@ -48,11 +55,25 @@ public record StoredNode(
 
     /** Returns a copy with the given configuration. */
     public StoredNode withConfig(ConfigUse value) {
-        return new StoredNode(name, host, application, release, mode, sinceMillis, value, caches);
+        return new StoredNode(name, host, application, release, mode, sinceMillis, value, caches, problems);
     }
 
     /** Returns a copy with the given caches. */
     public StoredNode withCaches(Map<String, CacheUse> value) {
-        return new StoredNode(name, host, application, release, mode, sinceMillis, config, value);
+        return new StoredNode(name, host, application, release, mode, sinceMillis, config, value, problems);
+    }
+
+    /** Returns a copy with the problems of a kind, by id. They must contain no values, and no times, because each new text is a commit. */
+    public StoredNode withProblems(String kind, Map<String, String> byId) {
+        if (byId.isEmpty()) {
+            return this;
+        }
+        Map<String, Map<String, String>> all = new TreeMap<>(problems == null ? Map.of() : problems);
+        all.put(
+                kind,
+                byId.entrySet().stream()
+                        .limit(MAX_PROBLEMS)
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        return new StoredNode(name, host, application, release, mode, sinceMillis, config, caches, all);
     }
 }

@@ -127,8 +127,8 @@ class RunbookDataTest {
                 .orElseThrow();
         runbook.act(runbook.get("topics?id=" + largest.path("id").asString()));
 
-        await().atMost(BOUND)
-                .until(() -> runbook.get("topics?filter=room").path("resources").isEmpty());
+        assertThat(runbook.get("topics?id=room:42").at("/details/bytes").asLong(-1))
+                .isBetween(0L, 50_000L);
     }
 
     @Test
@@ -154,7 +154,8 @@ class RunbookDataTest {
             runbook.read(page -> page.findValuesAsString("id").contains("room:42"));
             runbook.act(runbook.get("topics?id=room:42"));
 
-            await().atMost(BOUND).until(() -> !runbook.get("topics?id=room:42").has("id"));
+            assertThat(runbook.get("topics?id=room:42").at("/details/entries").asInt(-1))
+                    .isZero();
             await().atMost(BOUND)
                     .until(() -> runbook.act("jobs", "reminders@default", "pause")
                             .toString()

@@ -39,7 +39,8 @@ final class NodeLifecycle implements SmartLifecycle, StoreResetListener {
                 service.backend().info().name(),
                 time.epochMillis(),
                 null,
-                Map.of());
+                Map.of(),
+                null);
     }
 
     @Override
