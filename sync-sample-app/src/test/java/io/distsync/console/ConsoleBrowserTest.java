@@ -328,7 +328,7 @@ class ConsoleBrowserTest {
         operator.looksAt("search");
         browser.press("j");
         browser.press(Keys.ENTER);
-        operator.applies("run");
+        operator.requests("run");
         operator.find(".timeline .run[data-mark=bad]");
         operator.looksAt("job");
 
@@ -368,7 +368,7 @@ class ConsoleBrowserTest {
         operator.sees("main", "The lag has grown by 40");
         operator.find("[data-action=skip]");
         operator.looksAt("projection");
-        operator.applies("skip");
+        operator.requests("skip");
         operator.sees(".figure", "Caught up");
     }
 
@@ -468,7 +468,7 @@ class ConsoleBrowserTest {
 
         basic.sees("#messages", "The backup is complete.");
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
-        basic.sees("main", "Completed");
+        basic.sees("tbody", "shop");
         basic.looksAt("backup");
 
         pauseAndResumeTheJob(basic);

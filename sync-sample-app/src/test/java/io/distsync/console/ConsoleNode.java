@@ -2,12 +2,17 @@ package io.distsync.console;
 
 import static org.springframework.security.config.Customizer.withDefaults;
 
+import io.distsync.boot.LiveProperties;
 import io.distsync.boot.SyncJob;
 import io.distsync.job.JobRun;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -23,10 +28,30 @@ import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /** A node with the console behind Spring Security. The user olga may act, and the user victor may only read. */
 @EnableAutoConfiguration
-@Import(Ledger.class)
+@Import({Ledger.class, CuttingProxy.class, ConsoleNode.Mailer.class})
+@EnableConfigurationProperties({ConsoleNode.Texts.class, ConsoleNode.Sockets.class})
 class ConsoleNode {
 
     private static final String POLICY = "default-src 'self'; frame-ancestors 'none'";
+
+    @ConfigurationProperties("pool.texts")
+    record Texts(@Nullable String greeting, @Nullable String footer) {}
+
+    /** No {@code LiveProperties} follows this bean. */
+    @ConfigurationProperties("pool.sockets")
+    record Sockets(int count) {}
+
+    static class Mailer {
+
+        final LiveProperties<Texts> texts;
+
+        @Value("${pool.sender:shop}")
+        String sender = "";
+
+        Mailer(LiveProperties<Texts> texts) {
+            this.texts = texts;
+        }
+    }
 
     static ConfigurableApplicationContext start(String host, int redisPort, String... settings) {
         return new SpringApplicationBuilder(ConsoleNode.class)
@@ -48,6 +73,7 @@ class ConsoleNode {
                         "management.endpoints.web.exposure.include=syncconsole,syncadmin,syncconfig,syncbackup",
                         "management.endpoint.syncadmin.access=unrestricted",
                         "management.endpoint.syncadmin.show-values=when-authorized",
+                        "management.endpoint.syncadmin.roles=OPERATOR",
                         "management.endpoint.syncconfig.access=unrestricted",
                         "management.endpoint.syncconfig.show-values=when-authorized",
                         "management.endpoint.syncbackup.access=unrestricted")

@@ -77,6 +77,19 @@ record Operator(Browser browser, String console) {
         sees("#messages", "Applied.");
     }
 
+    /** Takes an action that a node carries out later. */
+    void requests(String action) {
+        click("[data-action=" + action + "]");
+        confirm("maintenance");
+        sees("#messages", "Requested.");
+    }
+
+    /** Replaces the text of a field as a paste does. */
+    void paste(String selector, String text) {
+        find(selector).sendKeys(Keys.chord(Keys.CONTROL, "a"));
+        browser.devTools("Input.insertText", Map.of("text", text));
+    }
+
     /** Checks that the screen fits a small phone. */
     void looksAt(String screen) {
         save(screen + "-desktop");

@@ -51,7 +51,7 @@ record BindingPolicy(KeyRule keys, boolean listed, KeyPaths paths, DocumentSourc
                 .toList();
     }
 
-    private static boolean covers(PropertiesType type, String key) {
+    static boolean covers(PropertiesType type, String key) {
         return KeyRule.of(List.of(type.prefix())).allows(KeyRule.name(key));
     }
 

@@ -2,15 +2,25 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.BindMethod;
 
-/** Finds the parts of an accepted change that may not have the intended effect. */
-record ChangeHints(BindingPolicy policy) {
+/**
+ * Finds the parts of an accepted change that may not have the intended effect.
+ *
+ * @param rebindsBeans whether Spring Cloud binds mutable properties beans again
+ */
+record ChangeHints(BindingPolicy policy, LiveEnvironment live, boolean rebindsBeans) {
 
     private static final Pattern ELEMENT = Pattern.compile("(.+?)\\[\\d+].*");
 
@@ -23,10 +33,67 @@ record ChangeHints(BindingPolicy policy) {
         return policy.unboundKeys(next.profile(), with(before, next));
     }
 
-    List<String> restartRequired(ConfigSnapshot before, ConfigDocument next) {
-        return policy.sources().profiles().contains(next.profile())
-                ? policy.binder().restartRequired(with(before, next))
-                : List.of();
+    /**
+     * The reasons why this node would not use the values of a document.
+     *
+     * @param refusals the reasons that a restart does not remove
+     */
+    record Obstacles(List<String> restartRequired, List<String> refusals) {
+
+        boolean isEmpty() {
+            return restartRequired.isEmpty() && refusals.isEmpty();
+        }
+    }
+
+    /** @param guessed the keys of a dry run, which must not reveal that a bean already has their values */
+    Obstacles obstacles(ConfigSnapshot before, ConfigDocument next, Set<String> keys, Set<String> guessed) {
+        List<String> active = policy.sources().profiles();
+        if (!active.contains(next.profile())) {
+            return new Obstacles(
+                    List.of(),
+                    List.of("profile '" + next.profile() + "' is not active on this node, which uses " + active));
+        }
+        ConfigSnapshot after = with(before, next);
+        try {
+            PropertiesBinder.Result bound = policy.binder().bind(after);
+            return new Obstacles(
+                    Stream.concat(
+                                    policy.binder().restartRequired(with(before, scrambled(next, guessed))).stream(),
+                                    outdatedBeans(bound, keys, guessed))
+                            .toList(),
+                    policy.sources().ignoredKeys(after).stream()
+                            .filter(keys::contains)
+                            .map(key -> "this node ignores '" + key + "', which is outside sync.config.prefixes")
+                            .toList());
+        } catch (InvalidConfigException forced) {
+            return new Obstacles(
+                    List.of(), List.of("this node rejects the version: " + String.join("; ", forced.problems())));
+        }
+    }
+
+    private Stream<String> outdatedBeans(PropertiesBinder.Result bound, Set<String> keys, Set<String> guessed) {
+        return live.types().stream()
+                .filter(type -> !live.follows(type) && !(rebindsBeans && type.method() == BindMethod.JAVA_BEAN))
+                .filter(type -> binds(type, guessed) || (binds(type, keys) && !startedWith(type, bound)))
+                .map(type -> type.prefix() + ": @ConfigurationProperties "
+                        + type.type().getName() + ", which no LiveProperties follows");
+    }
+
+    private static ConfigDocument scrambled(ConfigDocument document, Set<String> keys) {
+        Map<String, String> values = new LinkedHashMap<>(document.values());
+        values.replaceAll((key, value) -> keys.contains(key) ? UUID.randomUUID().toString() : value);
+        return new ConfigDocument(
+                document.profile(), document.version(), values, document.author(), document.reason(), document.time());
+    }
+
+    private static boolean binds(PropertiesType type, Set<String> keys) {
+        return keys.stream().anyMatch(key -> BindingPolicy.covers(type, key));
+    }
+
+    private boolean startedWith(PropertiesType type, PropertiesBinder.Result bound) {
+        return live.originalInputs(type)
+                .filter(inputs -> inputs.equals(bound.inputs().get(type.beanName())))
+                .isPresent();
     }
 
     private static ConfigSnapshot with(ConfigSnapshot before, ConfigDocument next) {
@@ -39,10 +106,6 @@ record ChangeHints(BindingPolicy policy) {
     List<String> warnings(ConfigSnapshot snapshot, ConfigDocument next, List<String> removed) {
         ConfigDocument before = snapshot.document(next.profile());
         List<String> warnings = new ArrayList<>();
-        List<String> active = policy.sources().profiles();
-        if (!active.contains(before.profile())) {
-            warnings.add("profile '" + before.profile() + "' is not active on this node, which uses " + active);
-        }
         Set<List<Object>> stored = pathsAndParents(before);
         removed.stream()
                 .filter(name -> !stored.contains(policy.path(name)))

@@ -7,6 +7,7 @@ import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -126,12 +127,17 @@ class ImportConfiguration {
                 ConfigImport imported,
                 StartupValidator validator,
                 SyncConfigEndpointProperties properties,
-                ObjectProvider<SanitizingFunction> sanitizers) {
+                ObjectProvider<SanitizingFunction> sanitizers,
+                LiveEnvironment live,
+                SyncConfigProperties settings,
+                BeanFactory beans) {
+            boolean rebindsBeans = settings.publishEvent() && beans.containsBean("configurationPropertiesRebinder");
             return new SyncConfigEndpoint(
                     config,
                     section,
                     new DocumentDescriber(properties, sanitizers.orderedStream()),
-                    new ChangeHints(BindingPolicy.of(List.of(), imported.sources(), validator.binder())));
+                    new ChangeHints(
+                            BindingPolicy.of(List.of(), imported.sources(), validator.binder()), live, rebindsBeans));
         }
 
         @Bean

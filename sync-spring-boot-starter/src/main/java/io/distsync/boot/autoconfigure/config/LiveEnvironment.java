@@ -131,6 +131,11 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         return binder.types();
     }
 
+    /** Returns whether a {@code LiveProperties} follows the bean. */
+    boolean follows(PropertiesType type) {
+        return followed.containsKey(type.beanName());
+    }
+
     /** Returns what the container has read for a bean, if that is known. */
     Optional<List<String>> originalInputs(PropertiesType type) {
         return Optional.ofNullable(first.get())

@@ -14,6 +14,8 @@ import io.distsync.internal.message.Text;
 import java.nio.charset.Charset;
 import java.security.Principal;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -152,14 +154,23 @@ final class SyncConfigEndpoint {
             return conflict(result.document(), security);
         }
         ConfigDocument next = applied.document();
+        Set<String> keys = new HashSet<>(next.changedKeys(current));
+        keys.addAll(change.assignedKeys());
+        ChangeHints.Obstacles obstacles =
+                hints.obstacles(before, next, keys, request.dryRun() ? change.assignedKeys() : Set.of());
+        boolean takesEffect = obstacles.isEmpty()
+                && Collections.disjoint(keys, applied.overridden().keySet());
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("outcome", request.dryRun() ? "dry-run" : "applied");
+        body.put("outcome", request.dryRun() ? "dry-run" : takesEffect ? "applied" : "stored");
         body.put("document", describer.describe(next, security));
         body.put("difference", describer.describeDifference(current, next, change.assignedKeys(), security));
         body.put("overridden", applied.overridden());
-        body.put("restartRequired", hints.restartRequired(before, next));
+        body.put("restartRequired", obstacles.restartRequired());
         body.put("unbound", hints.unboundKeys(before, next));
-        body.put("warnings", hints.warnings(before, next, request.removed()));
+        body.put(
+                "warnings",
+                Stream.concat(obstacles.refusals().stream(), hints.warnings(before, next, request.removed()).stream())
+                        .toList());
         return new WebEndpointResponse<>(body);
     }
 

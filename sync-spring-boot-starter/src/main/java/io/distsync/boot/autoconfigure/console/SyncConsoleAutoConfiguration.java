@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration for the Actuator endpoint {@code syncconsole}. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
@@ -24,7 +25,7 @@ public final class SyncConsoleAutoConfiguration {
 
     @Bean
     @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
-    SyncConsoleEndpoint syncConsoleEndpoint(ObjectProvider<PathMappedEndpoints> endpoints) {
-        return new SyncConsoleEndpoint(new ConsolePaths(endpoints::getObject));
+    SyncConsoleEndpoint syncConsoleEndpoint(ObjectProvider<PathMappedEndpoints> endpoints, Environment environment) {
+        return new SyncConsoleEndpoint(new ConsolePaths(endpoints::getObject), environment);
     }
 }

@@ -1,7 +1,9 @@
 package io.distsync.boot.autoconfigure.console;
 
+import io.distsync.boot.internal.ProcessName;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
+import java.util.List;
 import java.util.Map;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -9,6 +11,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.core.env.Environment;
 import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.util.HtmlUtils;
 
@@ -25,9 +28,11 @@ final class SyncConsoleEndpoint {
     static final String SESSION = "session";
 
     private final ConsolePaths paths;
+    private final Environment environment;
 
-    SyncConsoleEndpoint(ConsolePaths paths) {
+    SyncConsoleEndpoint(ConsolePaths paths, Environment environment) {
         this.paths = paths;
+        this.environment = environment;
     }
 
     ConsolePaths paths() {
@@ -53,7 +58,12 @@ final class SyncConsoleEndpoint {
 
     private Map<String, Object> session(SecurityContext security) {
         Principal user = security.getPrincipal();
+        String[] active = environment.getActiveProfiles();
         return Map.of(
+                "application",
+                ProcessName.application(environment),
+                "profiles",
+                List.of(active.length > 0 ? active : environment.getDefaultProfiles()),
                 "user",
                 user == null ? "" : user.getName(),
                 "endpoints",

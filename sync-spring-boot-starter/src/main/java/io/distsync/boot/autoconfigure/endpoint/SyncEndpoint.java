@@ -298,7 +298,7 @@ public final class SyncEndpoint {
     /**
      * Describes the state of a local view.
      *
-     * @param status a {@link FeedState}, or {@code NOT_FOLLOWED}
+     * @param status a {@link FeedState}. Without a view, it is {@code LISTENING} if the topic has a listener, or else {@code NOT_FOLLOWED}
      * @param since the time at which the view stopped being current
      * @param position the version that the feed has reached, which may be behind the latest version known to this node
      * @param viewAgeMillis the time since the view was last current, or 0 if it is current
@@ -314,7 +314,8 @@ public final class SyncEndpoint {
             FeedStatus feed = topic.feed();
             Version position = topic.position();
             if (feed == null || position == null) {
-                return new FeedDescriptor("NOT_FOLLOWED", null, null, null, null);
+                return new FeedDescriptor(
+                        topic.listeners().isEmpty() ? "NOT_FOLLOWED" : "LISTENING", null, null, null, null);
             }
             return new FeedDescriptor(
                     feed.state().name(),

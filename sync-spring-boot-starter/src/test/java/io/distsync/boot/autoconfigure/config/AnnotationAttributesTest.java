@@ -369,17 +369,22 @@ class AnnotationAttributesTest extends ConfigApplications {
                 app.bean(ConfigSection.class),
                 new DocumentDescriber(
                         new Binder(List.of()).bindOrCreate("none", SyncConfigEndpointProperties.class), Stream.empty()),
-                new ChangeHints(BindingPolicy.of(
-                        List.of(),
-                        app.bean(ConfigImport.class).sources(),
-                        app.bean(StartupValidator.class).binder())));
+                new ChangeHints(
+                        BindingPolicy.of(
+                                List.of(),
+                                app.bean(ConfigImport.class).sources(),
+                                app.bean(StartupValidator.class).binder()),
+                        app.bean(LiveEnvironment.class),
+                        false));
 
         for (boolean dryRun : List.of(true, false)) {
+            // The dry run guesses the present value, which the response must not confirm.
+            String value = dryRun ? "-" : "@daily";
             assertThat(endpoint.write(
                                     SecurityContext.NONE,
                                     "default",
                                     0L,
-                                    "app.late=@daily",
+                                    "app.late=" + value,
                                     null,
                                     null,
                                     null,
@@ -391,6 +396,7 @@ class AnnotationAttributesTest extends ConfigApplications {
                                     dryRun)
                             .getBody())
                     .asInstanceOf(InstanceOfAssertFactories.MAP)
+                    .containsEntry("outcome", dryRun ? "dry-run" : "stored")
                     .containsEntry("unbound", List.of())
                     .containsEntry(
                             "restartRequired",

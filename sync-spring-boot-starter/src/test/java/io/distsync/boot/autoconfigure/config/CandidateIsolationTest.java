@@ -204,7 +204,9 @@ class CandidateIsolationTest extends ConfigApplications {
                 app.write(app.change("default", "p.size=1").force()).document();
         PropertiesBinder binder = app.bean(StartupValidator.class).binder();
         ChangeHints hints = new ChangeHints(
-                BindingPolicy.of(List.of(), app.bean(ConfigImport.class).sources(), binder));
+                BindingPolicy.of(List.of(), app.bean(ConfigImport.class).sources(), binder),
+                app.bean(LiveEnvironment.class),
+                false);
         assertThat(hints.warnings(before, forced, List.of()))
                 .singleElement()
                 .asString()

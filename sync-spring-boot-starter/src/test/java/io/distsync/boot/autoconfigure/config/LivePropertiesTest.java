@@ -232,10 +232,13 @@ class LivePropertiesTest extends ConfigApplications {
     @Test
     void firstStoredElementReplacesALocalListWithAWarning() {
         App app = start(application().properties("pool.hosts[0]=a", "pool.hosts[1]=b"), IMPORT);
-        ChangeHints hints = new ChangeHints(BindingPolicy.of(
-                List.of(),
-                app.bean(ConfigImport.class).sources(),
-                app.bean(StartupValidator.class).binder()));
+        ChangeHints hints = new ChangeHints(
+                BindingPolicy.of(
+                        List.of(),
+                        app.bean(ConfigImport.class).sources(),
+                        app.bean(StartupValidator.class).binder()),
+                app.bean(LiveEnvironment.class),
+                false);
 
         assertThat(hints.warnings(
                         app.status().active(), app.set("pool.hosts[0]=x").document(), List.of()))

@@ -142,6 +142,25 @@ class SyncConfigEndpointTest extends ConfigApplications {
     }
 
     @Test
+    @DisplayName("O46: a change is called applied only if this node uses its values")
+    void changeWithoutEffectIsOnlyStored() throws Exception {
+        startWeb(WRITABLE, "--pool.name=fixed", "--sync.config.prefixes=pool").pool();
+
+        assertThat(force(DOCUMENT, 0, "pool.name=a")).contains("\"stored\"", "commandLineArgs");
+        assertThat(force(DOCUMENT, 1, "other.key=a")).contains("\"stored\"", "ignores 'other.key'");
+        assertThat(force(DOCUMENT, 2, "pool.max-connections=hunter2"))
+                .contains("\"stored\"", "rejects the version")
+                .doesNotContain("hunter2");
+        assertThat(force(DOCUMENT, 3, "pool.max-connections=5")).contains("\"applied\"");
+        assertThat(force("syncconfig/prod", 0, "pool.max-connections=5")).contains("\"stored\"", "not active");
+    }
+
+    private String force(String document, long version, String set) throws Exception {
+        return post(document, 200, Map.of("expectedVersion", version, "set", set, "force", true))
+                .toString();
+    }
+
+    @Test
     void misspellingsAreReported() throws Exception {
         startWeb(WRITABLE);
 

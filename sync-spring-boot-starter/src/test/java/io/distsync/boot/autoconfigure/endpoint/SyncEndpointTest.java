@@ -11,6 +11,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.AppState;
@@ -24,6 +25,7 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.ServiceDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.TopicDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.VersionDescriptor;
 import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +89,11 @@ class SyncEndpointTest {
                 assertThat(topic.listeners()).isEqualTo(1);
             });
             assertThat(descriptor.topics().get(1).feed().status()).isEqualTo("NOT_FOLLOWED");
+
+            context.getBean(SyncService.class)
+                    .map(Topic.of("unsubscribed", String.class))
+                    .follow(Scope.entries(), Version.ABSENT, changes -> {});
+            assertThat(topic(context, "unsubscribed").feed().status()).isEqualTo("LISTENING");
         });
     }
 

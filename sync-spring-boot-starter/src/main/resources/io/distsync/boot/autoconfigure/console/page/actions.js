@@ -4,12 +4,13 @@
 import { send } from './api.js';
 import { confirm } from './dialog.js';
 import { h } from './dom.js';
-import { label, shorten } from './format.js';
+import { label, shorten, withLineEndsOf } from './format.js';
 import { compact, indent, syntaxError } from './json.js';
+import { kindOf } from './kinds.js';
 import { facts } from './values.js';
 import { field, notice } from './widgets.js';
 
-const DESTRUCTIVE = /^(release|delete|remove|clear|skip|step-down|out-of-service)$|loss$/;
+const DESTRUCTIVE = /^(release|delete|remove|overwrite|clear|skip|step-down|out-of-service)$|loss$/;
 
 /** `part` is the holder, entry or other part that the offer concerns, if any. */
 export function actionButton(kind, resource, offer, part) {
@@ -24,27 +25,36 @@ export function actionButton(kind, resource, offer, part) {
 
 function ask(kind, resource, offer, part) {
   const verb = label(offer.name);
-  const editor = offer.arguments.includes('value') ? valueEditor(part?.value) : null;
+  const title = `${verb}: ${shorten(resource.name, 80)}`;
+  const isNew = kind === 'topics' && ['create', 'set'].includes(offer.name);
+  const editor = offer.arguments.includes('value') ? valueEditor(isNew ? resource.details.initialValue ?? '' : part?.value) : null;
+  const logged = kind === 'topics' && offer.name === 'revert' ? part : null;
   const owner = part?.owner ?? resource.details.leader?.owner;
   confirm({
-    title: `${verb}: ${shorten(resource.name, 80)}`,
+    title,
     verb: editor ? 'Save' : verb,
     isDestructive: DESTRUCTIVE.test(offer.name),
-    done: `${verb}: ${shorten(resource.name, 80)}`,
+    done: () => (kindOf(kind).requests?.test(offer.name)
+      ? ['idle', 'Requested.', `${title}. This page shows the result when a node has carried it out.`]
+      : ['good', 'Applied.', title]),
     content: [
-      facts({ owner, target: owner ? null : offer.target, expected: offer.expected }),
+      !isNew && facts({ owner, target: owner ? null : offer.target, expected: offer.expected }),
       offer.warning && notice('warn', '', offer.warning),
-      offer.arguments.map((name) => (name === 'value' ? editor.view : argumentField(name, resource))),
+      isNew && offer.name === 'create' && textField('Key', 'target'),
+      logged
+        ? facts({ version: logged.version, value: logged.value, excerpt: logged.excerpt })
+        : offer.arguments.map((name) => (name === 'value' ? editor.view : argumentField(name, resource))),
     ],
     submit: (fields) => {
       const problem = editor?.problem(fields.value);
       if (problem) return { outcome: 'not-applied', problems: [problem] };
       return send(['syncadmin', kind], {
+        target: offer.target,
         ...fields,
+        ...(logged && { version: logged.version }),
         ...(editor && { value: editor.toStored(fields.value) }),
         id: resource.id,
         action: offer.name,
-        target: offer.target,
         expected: offer.expected,
       });
     },
@@ -52,7 +62,11 @@ function ask(kind, resource, offer, part) {
 }
 
 function argumentField(name, { id }) {
-  return field(name === 'confirm' ? `Type “${id}” to confirm` : label(name),
+  return textField(name === 'confirm' ? `Type “${id}” to confirm` : label(name), name);
+}
+
+function textField(text, name) {
+  return field(text,
     h('input', { name, required: true, autofocus: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' }));
 }
 
@@ -69,6 +83,6 @@ function valueEditor(stored) {
       })),
     ],
     problem: (edited) => isJson && syntaxError(edited) && `The value is not valid JSON: ${syntaxError(edited)}`,
-    toStored: (edited) => (isJson ? compact(edited) : edited),
+    toStored: (edited) => (isJson ? compact(edited) : withLineEndsOf(stored, edited)),
   };
 }

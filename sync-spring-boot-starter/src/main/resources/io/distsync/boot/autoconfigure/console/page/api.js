@@ -9,8 +9,8 @@ const MAX_WAIT_FOR_READS_MILLIS = 3_000;
 /** The URL of the page may contain a password, which `fetch` refuses. */
 const SESSION_URL = Object.assign(new URL('session', import.meta.url), { username: '', password: '' });
 
-/** The user, the exposed and the writable endpoints, and the CSRF token. It has no endpoints before the first response. */
-export const session = { user: '', endpoints: null, writable: [], csrf: null };
+/** The application, the user, the exposed and the writable endpoints, and the CSRF token. It has no endpoints at first. */
+export const session = { application: '', profiles: [], user: '', endpoints: null, writable: [], csrf: null };
 
 /** The reason why a request failed. A status of 0 means that no response arrived, and 401 that the user must sign in. */
 class Failure extends Error {
@@ -59,6 +59,16 @@ export async function loadSession() {
   // Only basic authentication needs the challenge: without one, a browser omits the password outside the page's directory.
   if (response.headers.has('Sync-Authorization')) quietHeaders = {};
   return Object.assign(session, await bodyOf(response), { csrf });
+}
+
+/** Names the deployment, so that an operator does not take production for a test system. */
+export function deployment() {
+  return session.application && `${session.application} (${session.profiles.join(', ')})`;
+}
+
+/** The outcome `stored` says that the store has a change that does not take effect on the node. */
+export function isStored({ outcome }) {
+  return outcome === 'applied' || outcome === 'stored';
 }
 
 export function isExposed(endpoint) {

@@ -1,15 +1,17 @@
-// Downloads a backup. The browser receives a file only after the whole response has arrived.
+// Downloads a backup. The browser receives a file only after its checksums have proved it whole.
 
 import { get, isExposed, mayOnlyRead, post, session } from './api.js';
+import { BackupCheck } from './backup-check.js';
 import { announce, confirm } from './dialog.js';
 import { h } from './dom.js';
 import { bytes, count, duration } from './format.js';
 import { Reading } from './live.js';
-import { facts } from './values.js';
-import { button, card, empty, heading, notExposed, notice, readOnlyNotice, sentence, whenRead } from './widgets.js';
+import { facts, show, time } from './values.js';
+import { button, card, empty, heading, notExposed, notice, readOnlyNotice, sentence, table, whenRead } from './widgets.js';
 
 const TITLE = 'Backup';
 const KEEP_FILE_MILLIS = 600_000;
+const MAX_RECORDS = 10;
 
 /** The download in progress. It continues while the operator looks at other screens. */
 let running = null;
@@ -32,10 +34,27 @@ export function backupScreen() {
       running && card('Download', progress(node.value?.running)),
       whenRead(node, (value) => [
         value.running && !running && card('Running on this node', facts(value.running)),
-        card('Last backup of this node', value.last ? facts(value.last) : empty('This node has made no backup since its start.')),
+        card('Recorded backups', history(value.history)),
+        value.last?.problem && card('Last attempt of this node', facts(value.last)),
       ]),
     ],
   };
+}
+
+function history(backups) {
+  if (!backups) return notice('warn', 'The store has not answered.');
+  if (backups.length === 0) return notice('warn', 'No backup is recorded.');
+  return [
+    h('p.hint', {}, 'A record says that a node has written the whole file. It does not say that the file has arrived, or still exists.'),
+    table([
+      { title: 'Finished', role: 'name', cell: ({ finished }) => time(finished) },
+      { title: 'Application', cell: ({ origin }) => origin.application },
+      { title: 'Store', cell: ({ origin }) => show('store', origin.store) },
+      { title: 'Topics', cell: ({ topics }) => show('topics', topics) },
+      { title: 'Entries', cell: ({ entries }) => show('entries', entries) },
+      { title: 'Size', cell: ({ fileBytes }) => show('bytes', fileBytes) },
+    ], backups.slice(0, MAX_RECORDS), ({ id }) => id),
+  ];
 }
 
 /** The size of a backup is unknown until its end. */
@@ -68,7 +87,7 @@ async function download(fields) {
     if (!name) throw new Error('The response is not a backup. A proxy or a login page may have answered.');
     const file = await receive(response);
     save(file, name);
-    announce('good', 'The backup is complete.', `${name} has ${bytes(file.size)}.`);
+    announce('good', 'The backup is complete.', `Its checksums are right. The browser now saves ${name}, which has ${bytes(file.size)}.`);
   } catch (failure) {
     if (signal.aborted) announce('idle', 'The backup was cancelled.', 'No file was saved.');
     else announce('bad', 'The backup failed.', sentence(failure.message), ' No file was saved.');
@@ -77,16 +96,20 @@ async function download(fields) {
   dispatchEvent(new Event('changed'));
 }
 
-function receive(response) {
+async function receive(response) {
+  const check = new BackupCheck();
   const counter = new TransformStream({
     transform(chunk, controller) {
       running.bytes += chunk.byteLength;
+      check.add(chunk);
       controller.enqueue(chunk);
     },
   });
-  return new Response(response.body.pipeThrough(counter)).blob().catch(() => {
+  const file = await new Response(response.body.pipeThrough(counter)).blob().catch(() => {
     throw new Error('The transfer broke off, or the browser has no room for the file.');
   });
+  if (!check.isWhole) throw new Error(`The ${bytes(file.size)} that arrived are not a whole backup. A proxy may have cut or changed the response.`);
+  return file;
 }
 
 function save(file, name) {

@@ -1,12 +1,12 @@
 // Shows the difference that a change of the configuration would make, and writes the same request after a confirmation.
 
-import { send } from './api.js';
+import { isStored, send } from './api.js';
 import { MASK } from './config-draft.js';
 import { closeDialog, confirm, describeFailure, openDialog } from './dialog.js';
 import { h } from './dom.js';
 import { button, notice, sentence } from './widgets.js';
 
-export async function review(title, profile, request, onApplied = () => {}) {
+export async function review(title, profile, request, onStored =  () => {}) {
   const preview = maskProblem(request) ?? await write(profile, { ...request, dryRun: true });
   if (preview.outcome !== 'dry-run') {
     // A dry run stores nothing, even if its response is lost.
@@ -17,15 +17,15 @@ export async function review(title, profile, request, onApplied = () => {}) {
   confirm({
     title,
     verb: 'Write',
-    done: `${title}, profile ${profile}.`,
+    done: (result) => describeResult(result, `${title}, profile ${profile}.`),
     content: [
       h('p', {}, `The profile ${profile} is at version ${request.expectedVersion}. Running nodes receive this difference:`),
       difference(preview.difference),
-      warnings(preview),
+      warnings(preview).map((warning) => notice('warn', ...warning)),
     ],
     submit: async ({ reason, actor }) => {
       const result = await write(profile, { ...request, reason, author: actor });
-      if (result.outcome === 'applied') onApplied();
+      if (isStored(result)) onStored();
       return result;
     },
   });
@@ -52,12 +52,20 @@ function difference({ added, replaced, removed }) {
   return lines.length === 0 ? notice('idle', 'No value changes.') : h('div.difference', {}, lines);
 }
 
-function warnings({ overridden, restartRequired = [], unbound, warnings: others }) {
-  const shadowed = Object.keys(overridden);
+function describeResult(result, change) {
+  const reasons = warnings(result).map(([title, text]) => h('p', {}, title, ' ', text));
+  if (result.outcome === 'stored') return ['warn', 'Stored, but not fully in effect.', change, reasons];
+  return reasons.length > 0 ? ['warn', 'Stored.', change, reasons] : ['good', 'Applied.', change];
+}
+
+/** Returns a title and a text for each warning. Those about keys that the change does not touch would hide the others. */
+function warnings({ outcome, difference: { added, replaced }, overridden, restartRequired = [], unbound, warnings: others }) {
+  const isChanged = (key) => Object.hasOwn(added, key) || Object.hasOwn(replaced, key);
+  const shadowed = Object.keys(overridden).filter((key) => outcome === 'stored' || isChanged(key));
   return [
-    shadowed.length > 0 && notice('warn', 'Another source overrides these keys on this node:', shadowed.join(', ')),
-    restartRequired.length > 0 && notice('warn', 'These values take effect only after a restart:', restartRequired.join('; ')),
-    unbound.length > 0 && notice('warn', 'Nothing on this node reads these keys. Check their spelling:', unbound.join(', ')),
-    others.map((text) => notice('warn', 'Warning.', sentence(text))),
-  ];
+    ['Another source overrides these keys on this node:', shadowed.map((key) => `${key} (${overridden[key]})`).join(', ')],
+    ['These values take effect only after a restart:', restartRequired.join('; ')],
+    ['Nothing on this node reads these keys. Check their spelling:', unbound.filter(isChanged).join(', ')],
+    ...others.map((text) => ['Warning.', sentence(text)]),
+  ].filter(([, text]) => text);
 }

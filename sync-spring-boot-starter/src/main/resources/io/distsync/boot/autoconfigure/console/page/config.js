@@ -4,7 +4,7 @@ import { get, isExposed, mayOnlyRead, session } from './api.js';
 import { draftOf, MASK } from './config-draft.js';
 import { review } from './config-review.js';
 import { h, redraw } from './dom.js';
-import { count, label } from './format.js';
+import { count, label, withLineEndsOf } from './format.js';
 import { Reading } from './live.js';
 import { go, href } from './route.js';
 import { facts, show, time, verbatim } from './values.js';
@@ -59,10 +59,11 @@ function profiles(selected, node) {
   ];
 }
 
-function nodeProblems({ problems, rejectedVersions, versions, lostVersions, ignoredKeys }) {
+function nodeProblems({ problems, rejectedVersions, versions, lostVersions, ignoredKeys, restartRequired }) {
   return [
     problems && notice('bad', 'This node has rejected the stored values.', problems.map(sentence).join(' '), facts({ versions, rejectedVersions })),
     lostVersions && notice('bad', 'The store has lost versions that this node has seen.', facts({ lostVersions })),
+    restartRequired && notice('warn', 'This node needs a restart for:', restartRequired.join('; ')),
     ignoredKeys && notice('warn', 'This node ignores stored keys.', ignoredKeys.join(', ')),
   ];
 }
@@ -102,7 +103,7 @@ function valueCell(key, value, draft) {
     'aria-label': `Value of ${key}`, rows: Math.min(8, text.split('\n').length), value: text, spellcheck: 'false',
     placeholder: value === MASK && 'Hidden. Type to replace it.',
     oninput: ({ target }) => {
-      draft.set(key, target.value);
+      draft.set(key, withLineEndsOf(value, target.value));
       redraw();
     },
   });
@@ -133,9 +134,11 @@ function addForm(draft) {
     key.focus();
     redraw();
   };
-  const input = (name, more) => h('input', { name, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false', ...more });
+  const asTyped = { autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' };
   return h('form.add', { onsubmit },
-    field('New key', input('key', { required: true })), field('Value', input('text')), h('button', { type: 'submit' }, 'Add'));
+    field('New key', h('input', { name: 'key', required: true, ...asTyped })),
+    field('Value', h('textarea', { name: 'text', rows: 1, ...asTyped })), // An input would join the lines of a pasted value.
+    h('button', { type: 'submit' }, 'Add'));
 }
 
 function draftBar(draft, current) {

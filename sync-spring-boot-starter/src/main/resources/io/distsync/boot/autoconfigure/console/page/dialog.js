@@ -1,10 +1,8 @@
 // The modal dialog, and the confirmation that every change passes through.
 
-import { session } from './api.js';
+import { deployment, isStored, session } from './api.js';
 import { h, onRedraw, redraw, render } from './dom.js';
 import { button, field, notice, sentence, signIn } from './widgets.js';
-
-const MAX_TEXT_LENGTH = 500;
 
 const element = document.getElementById('dialog');
 const messages = new Set();
@@ -44,9 +42,9 @@ export function announce(level, title, ...content) {
   redraw();
 }
 
-/** Good news ends with the operator's next step. Any other message stays until the operator dismisses it. */
+/** A success or an accepted request ends with the operator's next step. Any other message stays until the operator dismisses it. */
 export function dismissGoodNews() {
-  [...messages].filter(({ attributes }) => attributes['data-level'] === 'good').forEach((message) => messages.delete(message));
+  [...messages].filter(({ attributes }) => ['good', 'idle'].includes(attributes['data-level'])).forEach((message) => messages.delete(message));
 }
 
 function dismiss(message) {
@@ -65,7 +63,7 @@ export function describeFailure({ outcome, status, problems }) {
 
 /**
  * Asks for a confirmation and a reason. `submit(fields)` receives the form's fields, `reason` and `actor`, and returns the result
- * of `send`. After an unknown outcome, the dialog offers no second attempt.
+ * of `send`. `done(result)` returns the notice for a stored change. After an unknown outcome, the dialog offers no second attempt.
  */
 export function confirm({ title, verb, isDestructive, content, submit, done }) {
   let isSending = false;
@@ -80,9 +78,9 @@ export function confirm({ title, verb, isDestructive, content, submit, done }) {
     redraw();
     const result = await submit(fields);
     isSending = false;
-    if (result.outcome === 'applied') {
+    if (isStored(result)) {
       if (form.isConnected) closeDialog();
-      if (done) announce('good', 'Applied.', done);
+      if (done) announce(...done(result));
     } else if (form.isConnected) {
       failure = result;
     } else {
@@ -91,9 +89,10 @@ export function confirm({ title, verb, isDestructive, content, submit, done }) {
     dispatchEvent(new Event('changed'));
     if (failure) element.scrollTo(0, element.scrollHeight); // On a phone, the failure is below the fields.
   };
-  const text = (name, more) => h('input', { name, required: true, maxlength: MAX_TEXT_LENGTH, autocomplete: 'off', ...more });
+  const text = (name, more) => h('input', { name, required: true, autocomplete: 'off', ...more });
   const actor = lastActor;
   openDialog(title, () => h('form.stack', { onsubmit },
+    h('p.hint', {}, deployment()),
     content,
     field('Reason', text('reason', { autofocus: true })),
     !session.user && field('Your name (optional)', text('actor', { required: false, value: actor })),

@@ -1,8 +1,9 @@
 // Decides what is wrong. A finding has a `level`, a `subject`, a `text`, and optionally a `route` and `details`.
 
 import { label, relativeTime } from './format.js';
+import { sentence } from './widgets.js';
 
-const KIND_OF_SECTION = new Map([['config', { page: 'config' }], ['views', { kind: 'topics' }]]);
+const KIND_OF_SECTION = new Map([['config', { page: 'config' }], ['views', { kind: 'topics' }], ['loss', { kind: 'losses' }]]);
 
 /** Returns the findings of the node that serves the page. */
 export function nodeFindings({ unreachableSince, health = {}, kinds }) {
@@ -16,7 +17,10 @@ export function nodeFindings({ unreachableSince, health = {}, kinds }) {
     route: KIND_OF_SECTION.get(name) ?? (kinds.includes(name) ? { kind: name } : undefined),
     details,
   }));
-  return [store, ...sections].filter(Boolean);
+  const restart = health.config?.details.restartRequired && {
+    level: 'warn', subject: 'Restart required', text: health.config.details.restartRequired.join('; '), route: { page: 'config' },
+  };
+  return [store, ...sections, restart].filter(Boolean);
 }
 
 /** Finds nodes that disagree. Only the nodes of one application share a configuration. */
@@ -43,5 +47,5 @@ export function disagreements(nodes) {
 
 export function resourceFindings(kind, resources) {
   return resources.filter(({ problems }) => problems.length > 0)
-    .map(({ id, name, problems }) => ({ level: 'bad', kind, subject: name, text: problems.join(' '), route: { kind, id } }));
+    .map(({ id, name, problems }) => ({ level: 'bad', kind, subject: name, text: problems.map(sentence).join(' '), route: { kind, id } }));
 }

@@ -6,7 +6,8 @@ const LABELS = new Map(Object.entries({
   bytes: 'Size', holderCount: 'Holders', waiterCount: 'Waiters', candidateCount: 'Candidates', instanceCount: 'Instances', upCount: 'Up',
   shardCount: 'Shards', memberCount: 'Members', nodeCount: 'Nodes', runCount: 'Runs', runningCount: 'Running', lagEvents: 'Events behind',
   local: 'On this node', changes: 'Latest changes', expected: 'Expected token or version',
-  'out-of-service': 'Take out of service', 'in-service': 'Put into service',
+  'out-of-service': 'Take out of service', 'in-service': 'Put into service', create: 'Create an entry', set: 'Set the state',
+  revert: 'Bring back',
 }));
 
 let skew = 0;
@@ -61,6 +62,11 @@ export function label(key) {
   if (LABELS.has(key)) return LABELS.get(key);
   const words = key.replace(/Millis$/, '').replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[-_]/g, ' ').toLowerCase();
   return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+/** A text area turns each CRLF into LF. This restores the line ends of a text that had only CRLF. */
+export function withLineEndsOf(original = '', edited) {
+  return original.includes('\r\n') && !/(?<!\r)\n/.test(original) ? edited.replaceAll('\n', '\r\n') : edited;
 }
 
 export function shorten(text, length) {

@@ -1,6 +1,6 @@
 // The parts around every screen: the header, the navigation, and the notices that concern the whole page.
 
-import { session } from './api.js';
+import { deployment, session } from './api.js';
 import { h } from './dom.js';
 import { duration } from './format.js';
 import { showShortcuts } from './keys.js';
@@ -18,6 +18,7 @@ export function frame({ route, screen, pollers, togglePause }) {
     button('Skip to the content', () => document.querySelector('main').focus(), { id: 'skip' }),
     h('header', {},
       h('a.brand', { href: href({}) }, h('img', { src: ICON, alt: '' }), 'distsync'),
+      h('strong', { id: 'deployment', title: 'The application and its profiles' }, deployment()),
       searchBox(route),
       h('div.controls', {},
         freshness(pollers, isLate),
@@ -93,6 +94,8 @@ function alerts(route, isLate) {
   return [
     value?.unreachableSince && (route.kind || route.page)
       && notice('bad', 'The store is unreachable from this node.', 'Reads and actions may fail.'),
+    value?.health?.loss && value.health.loss.level !== 'UP' && route.kind !== 'losses' && (route.kind || route.page)
+      && notice('bad', 'The store has lost data.', h('a', { href: href({ kind: 'losses', id: 'store' }) }, 'Review the loss')),
     isLate && notice('warn', 'The data on this page is stale.', 'The console is waiting for the node.'),
   ];
 }

@@ -2,7 +2,7 @@
 //
 // `columns` names the details that a list shows. `picture(resource)` draws the page of one resource, and replaces the details in
 // `drawn`. `cells` overrides the cells of columns, `facts` the details of the page, and `rows` the rows of parts. `partActions` names
-// the actions that belong to a part even if its key is empty.
+// the actions that belong to a part even if its key is empty. `requests` matches the actions that a node carries out later.
 
 import { h } from './dom.js';
 import { label } from './format.js';
@@ -76,6 +76,7 @@ const KINDS = new Map(Object.entries({
     about: 'The scheduled jobs of all namespaces.',
     columns: ['state', 'schedule', 'lastOutcome', 'nextDue'],
     picture: timeline,
+    requests: /^run$/,
     rows: { runs: runRow },
     facts: (job) => ({ ...job, shards: job.shards || null, overdueMillis: job.overdueMillis || null }),
   },
@@ -84,6 +85,7 @@ const KINDS = new Map(Object.entries({
     columns: ['state', 'type', 'store', 'owner', 'lagEvents'],
     cells: { lagEvents: ({ lagEvents, lagIsLowerBound }) => [lagIsLowerBound && 'at least ', show('lagEvents', lagEvents)] },
     picture: lagChart,
+    requests: /./,
     drawn: ['lagEvents', 'lagIsLowerBound'],
   },
   caches: {
@@ -96,6 +98,10 @@ const KINDS = new Map(Object.entries({
     about: 'The topics of the store, with those of the recipes.',
     columns: ['entries', 'bytes', 'head', 'owner'],
     partActions: ['edit', 'delete'],
+  },
+  losses: {
+    about: 'A loss of stored data that no operator has acknowledged.',
+    columns: ['detected', 'node'],
   },
   audit: {
     title: 'Audit trail',

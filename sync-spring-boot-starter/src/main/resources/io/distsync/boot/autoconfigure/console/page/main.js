@@ -2,7 +2,7 @@
 //
 // A screen is a function from a route to an object with a `title`, the `readings()` that it needs, and a `view()`.
 
-import { isExposed } from './api.js';
+import { deployment, isExposed } from './api.js';
 import { backupScreen } from './backup.js';
 import { configScreen } from './config.js';
 import { dismissGoodNews } from './dialog.js';
@@ -68,7 +68,7 @@ function togglePause() {
 onRedraw(() => {
   if (status.value && String(status.value.kinds) !== kindsOfScreen) openScreen();
   if (screen?.readings().every(({ time, failure }) => time || failure)) unfiltered = null;
-  document.title = [screen?.title, 'distsync console'].filter(Boolean).join(' · ');
+  document.title = [screen?.title, deployment(), 'distsync console'].filter(Boolean).join(' · ');
   const pollers = [statusPoller, poller].filter(Boolean);
   render(document.getElementById('app'), frame({ route, screen: unfiltered ?? screen, pollers, togglePause }));
 });

@@ -41,10 +41,13 @@ export function overviewScreen() {
 
 function findingsOf(checks) {
   const itemsOf = (listing) => listing?.value?.items ?? [];
+  const ofResources = checks.flatMap(({ kind, listing }) => resourceFindings(kind, itemsOf(listing)));
+  const isLoss = ({ route }) => route?.kind === 'losses';
   return [
-    ...nodeFindings(status.value),
+    ...ofResources.filter(isLoss), // A loss may explain all other findings.
+    ...nodeFindings(status.value).filter((finding) => !(isLoss(finding) && ofResources.some(isLoss))),
     ...disagreements(itemsOf(checks.find(({ kind }) => kind === 'nodes')?.listing)),
-    ...checks.flatMap(({ kind, listing }) => resourceFindings(kind, itemsOf(listing))),
+    ...ofResources.filter((finding) => !isLoss(finding)),
   ].sort((one, other) => (other.level === 'bad') - (one.level === 'bad'));
 }
 

@@ -74,7 +74,7 @@ export function resourcesOf(kind, filter, step) {
 }
 
 export function idOfPart(part) {
-  return part?.key ?? part?.id ?? part?.token;
+  return part?.key ?? part?.id ?? part?.token ?? part?.topic;
 }
 
 /**

@@ -56,14 +56,17 @@ function present(route, listing) {
   const details = Object.entries(resource.details).filter(([key]) => !kind.drawn.includes(key));
   const isParts = ([key, value]) => key === 'items' || (Array.isArray(value) && value.some(isRecord));
   const offersByTarget = groupByTarget(resource.actions.filter((offer) => offer.target !== '' || kind.partActions.includes(offer.name)));
-  const placed = new Set();
+  const reversals = route.kind === 'topics' ? resource.actions.filter(({ name }) => name === 'revert') : [];
+  const placed = new Set(reversals);
   const buttonsOf = (part) => (offersByTarget.get(idOfPart(part)) ?? []).filter((offer) => !placed.has(offer)).map((offer) => {
     placed.add(offer);
     return actionButton(route.kind, resource, offer, part);
   });
-  const parts = details.filter(isParts).map(([key, rows]) => (key === 'items'
-    ? entries(route, listing, resource.details, buttonsOf)
-    : partCard(key, Object.hasOwn(kind.rows, key) ? rows.map(kind.rows[key]) : rows, resource.details, buttonsOf)));
+  const parts = details.filter(isParts).map(([key, rows]) => {
+    if (key === 'items') return entries(route, listing, resource.details, buttonsOf);
+    if (key === 'changes' && route.kind === 'topics') return log(resource, reversals);
+    return partCard(key, Object.hasOwn(kind.rows, key) ? rows.map(kind.rows[key]) : rows, resource.details, buttonsOf);
+  });
   const isLong = !resource.details.items && Boolean(route.filter || listing.value.pages[0].details.next);
   return [
     heading(resource.name, null, resource.actions.filter((offer) => !placed.has(offer)).map((offer) => actionButton(route.kind, resource, offer))),
@@ -98,10 +101,21 @@ function partTable(rows, buttonsOf) {
 /** A list of parts is bounded, and a count such as `waiterCount` beside it has the total. */
 function partCard(key, rows, details, buttonsOf) {
   const total = details[`${key.replace(/s$/, '')}Count`];
-  const isLog = key === 'changes';
   return card(label(key),
-    partTable(rows.filter(isRecord), isLog ? () => null : buttonsOf),
+    partTable(rows.filter(isRecord), buttonsOf),
     total > rows.length && h('p.pager', {}, `${number(rows.length)} of ${number(total)} are shown.`));
+}
+
+/** Each logged value but the current one can be brought back. An offer is outdated unless it expects the newest change of its key. */
+function log(resource, reversals) {
+  const { changes } = resource.details;
+  const buttonOf = (change) => {
+    const newest = changes.find(({ key }) => key === change.key);
+    const expected = newest.cause === 'WRITE' ? newest.version : 'absent';
+    const offer = reversals.find((each) => each.target === change.key && each.expected === expected);
+    return offer && change !== newest && change.bytes !== undefined && actionButton('topics', resource, offer, change);
+  };
+  return card(label('changes'), partTable(changes, buttonOf), h('p.hint', {}, 'The filter by key also searches the latest 1,000 changes.'));
 }
 
 function entries(route, listing, { items, owner }, buttonsOf) {
