@@ -4,6 +4,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +33,8 @@ public final class EventHandler implements EventConsumer {
          * Starts the effect. The parameters are those of {@link Action#handle}.
          *
          * @return a stage that completes with the effect, such as {@code mono.toFuture()}. Its failure counts like an
-         *     exception. The next event waits for it, and it is cancelled if it outlasts the shutdown
+         *     exception. The next event waits for it, and it is cancelled if it outlasts the shutdown. It is also cancelled, and
+         *     counts as failed, after the retry time or five minutes, whichever is shorter, but never before the stall time
          */
         CompletionStage<?> handle(RecordedEvent<E> event, FencingToken token) throws Exception;
     }
@@ -64,6 +66,17 @@ public final class EventHandler implements EventConsumer {
     @Override
     public EventHandler start(SyncElections elections) {
         delivery.start(elections);
+        return this;
+    }
+
+    /**
+     * Like {@link #start}, but this node becomes a candidate only when the stage completes normally, or when a caller waits in
+     * {@link #whenProcessed}. The Spring Boot starter thus holds handlers back until the application's runners have returned.
+     *
+     * @since 0.3.0
+     */
+    public EventHandler startAfter(SyncElections elections, CompletionStage<?> ready) {
+        delivery.startAfter(elections, Objects.requireNonNull(ready, "ready"));
         return this;
     }
 

@@ -2,6 +2,8 @@ package io.distsync.event;
 
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * after a day. Immutable; the {@code with} methods return copies.
  */
 public final class EventHandlerOptions {
+
+    private static final Duration LONGEST_STAGE = Duration.ofMinutes(5);
 
     private final @Nullable Version start;
     private final ProjectionOptions processing;
@@ -79,5 +83,11 @@ public final class EventHandlerOptions {
         return hasRetryTime || processing.policy() != FailurePolicy.STOP
                 ? processing
                 : processing.withRetryTime(ProjectionOptions.MAX_RETRY_TIME);
+    }
+
+    /** Returns the time after which an incomplete stage counts as failed. */
+    Duration stageLimit() {
+        Duration limit = Collections.min(List.of(processing().retryTime(), LONGEST_STAGE));
+        return Collections.max(List.of(limit, processing.stallTime()));
     }
 }

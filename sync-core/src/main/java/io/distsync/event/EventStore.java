@@ -404,7 +404,9 @@ public final class EventStore<E> implements AutoCloseable {
      * @since 0.3.0
      */
     public EventHandler asyncHandler(String name, EventHandlerOptions options, EventHandler.AsyncAction<E> action) {
-        return blockingHandler(name, options, new AwaitedAction<>(action));
+        Duration limit = Objects.requireNonNull(options, "options").stageLimit();
+        return blockingHandler(
+                name, options, new AwaitedAction<>(action, limit, log.topic().timer()));
     }
 
     /**
@@ -414,9 +416,10 @@ public final class EventStore<E> implements AutoCloseable {
      *     {@link #asyncHandler} for such an action, and otherwise {@link #blockingHandler}.
      */
     @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // The caller must choose between the two replacements.
     public EventHandler handler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
-        return blockingHandler(name, options, action);
+        EventHandler handler = blockingHandler(name, options, action);
+        AwaitedAction.warnOfIgnoredResult(name);
+        return handler;
     }
 
     /**

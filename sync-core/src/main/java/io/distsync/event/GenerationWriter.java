@@ -8,7 +8,9 @@ import io.distsync.event.internal.read.Inbox;
 import io.distsync.event.internal.read.Receipt;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
+import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.sql.SQLException;
@@ -37,6 +39,7 @@ final class GenerationWriter<E> {
     private final Tenure<E> tenure;
     private final FencingToken token;
     private final boolean needsAllEvents;
+    private final boolean wasHalted;
     private final List<Version> skips;
     private final Consumer<Progress> store;
     private final Deque<List<StoredEvent>> batches = new ArrayDeque<>();
@@ -61,6 +64,7 @@ final class GenerationWriter<E> {
         this.tenure = tenure;
         this.token = tenure.token();
         this.needsAllEvents = needsAllEvents;
+        this.wasHalted = reported.halted();
         this.skips = skips;
         this.store = store;
         this.checkpoint = definition.model().open(token, reported.generation());
@@ -128,11 +132,7 @@ final class GenerationWriter<E> {
             return false;
         }
         if (isForeign()) {
-            halt(
-                    progress.asGone(),
-                    "version " + checkpoint.version() + " has built generation " + progress.generation()
-                            + ", but this node has version " + definition.version(),
-                    null);
+            haltAtOtherVersion();
             return false;
         }
         try {
@@ -248,6 +248,7 @@ final class GenerationWriter<E> {
 
     /** Returns the failure that the events may have caused, or {@code null} if they were applied. */
     private @Nullable Throwable tryApply(List<StoredEvent> events, Checkpoint next) throws SQLException {
+        Scheduler.Cancellable warning = events.isEmpty() ? () -> {} : warnOfStall(events.get(0));
         definition.events().work().beginDelivery();
         try {
             apply(events, next);
@@ -266,8 +267,26 @@ final class GenerationWriter<E> {
             apply(List.of(), stored);
             return failure;
         } finally {
+            warning.cancel();
             definition.events().work().endDelivery();
         }
+    }
+
+    private Scheduler.Cancellable warnOfStall(StoredEvent first) {
+        Duration limit = definition.options().stallTime();
+        return definition
+                .events()
+                .topic()
+                .timer()
+                .schedule(
+                        () -> LogEvent.PROJECTION_STALLED
+                                .on(log)
+                                .log(
+                                        "Projection {} has made no progress for {} in the call that began with {}",
+                                        definition,
+                                        Text.of(limit),
+                                        first),
+                        limit);
     }
 
     private void apply(List<StoredEvent> events, Checkpoint next) throws SQLException {
@@ -350,6 +369,23 @@ final class GenerationWriter<E> {
     private void halt(Progress halted, String problem, @Nullable Throwable cause) {
         LogEvent.PROJECTION_FAILED.on(log).setCause(cause).log("Projection {} has stopped: {}", definition, problem);
         save(halted);
+    }
+
+    /** Each command opens the generation again, including the rebuild that replaces it. */
+    private void haltAtOtherVersion() {
+        if (wasHalted) {
+            save(progress.asGone());
+            return;
+        }
+        String outlook = isOfHigherVersion()
+                ? ". Unless a newer node returns or events were trimmed, a rebuild starts in "
+                        + Text.of(definition.options().stallTime())
+                : "";
+        halt(
+                progress.asGone(),
+                "version " + checkpoint.version() + " has built generation " + progress.generation()
+                        + ", but this node has version " + definition.version() + outlook,
+                null);
     }
 
     private void logOmitted(String event, FailurePolicy policy, @Nullable Throwable cause) {

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class Projection implements EventConsumer {
     private final RenameCheck renames;
     private final EventHandler handler = new EventHandler(this);
     private final Deque<Subscription> resources = new ArrayDeque<>();
+    private final CompletableFuture<Void> admitted = new CompletableFuture<>();
     private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
     private volatile @Nullable ProjectionRun<?> run;
     private volatile List<ElectionView> views = List.of();
@@ -96,11 +98,16 @@ public final class Projection implements EventConsumer {
      * @param elections supplies the owner's name and lease
      */
     @Override
-    public synchronized Projection start(SyncElections elections) {
+    public Projection start(SyncElections elections) {
+        return startAfter(elections, CompletableFuture.completedFuture(null));
+    }
+
+    synchronized Projection startAfter(SyncElections elections, CompletionStage<?> ready) {
         Objects.requireNonNull(elections, "elections");
         if (closed) {
             throw closedException();
         }
+        ready.thenRun(() -> admitted.complete(null));
         if (started) {
             return this;
         }
@@ -116,7 +123,11 @@ public final class Projection implements EventConsumer {
             views.forEach(view -> resources.push(view::close));
         }
         resources.push(work().register(runner));
-        runner.resume();
+        if (admitted.isDone()) {
+            runner.resume();
+        } else {
+            var unused = admitted.thenRun(runner::resume);
+        }
         control.created().thenAccept(record -> renames.start(record, elections.inventory()));
         started = true;
         return this;
@@ -170,7 +181,7 @@ public final class Projection implements EventConsumer {
         return timeWithoutProgress().compareTo(limit) < 0
                 ? null
                 : "events have waited for more than " + Text.of(limit)
-                        + " without progress; check that it has an owner, and take a thread dump there";
+                        + " without progress; check that it has an owner, whose log names the event";
     }
 
     /** Returns the reason why this node's read model receives no events, if the projection has built another. */
@@ -191,6 +202,8 @@ public final class Projection implements EventConsumer {
         CompletableFuture<Void> processed = control.whenProcessed(Objects.requireNonNull(position, "position"));
         if (closed) {
             processed.completeExceptionally(closedException());
+        } else if (!processed.isDone()) {
+            admitted.complete(null);
         }
         return processed;
     }
@@ -390,7 +403,7 @@ public final class Projection implements EventConsumer {
         public void resume() {
             synchronized (Projection.this) {
                 ProjectionRun.Role role = control.role();
-                if (role != null && run == null && !closed && !work().isSuspended()) {
+                if (role != null && run == null && admitted.isDone() && !closed && !work().isSuspended()) {
                     ProjectionRun<?> next = new ProjectionRun<>(effective, control, elections, role);
                     next.startAfter(left);
                     run = next;

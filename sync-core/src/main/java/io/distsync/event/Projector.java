@@ -235,7 +235,7 @@ final class Projector<E> implements Runnable {
             return;
         }
         if (retries == 0) {
-            tenure.reportOutage("it cannot continue", failure);
+            tenure.reportOutage("its store or its read model has failed", failure);
         }
         Report retrying = report.withOutage(ReadModel.problemOf(failure));
         control.show(retrying);

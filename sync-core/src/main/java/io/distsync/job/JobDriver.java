@@ -180,6 +180,10 @@ final class JobDriver implements JobView.Observer {
     /** Stops everything at once. The lease of a task that still runs expires. */
     void close() {
         started = false;
+        attempts.values()
+                .forEach(attempt -> LogEvent.JOBS_ABANDONED
+                        .on(log)
+                        .log("Stopped without the outcome of {}. It counts as lost when its lease expires", attempt));
         interrupt(attempts.values());
         context.timers().cancelAll();
         conditions.forEach(condition -> condition.met().completeExceptionally(JobCommands.closed()));

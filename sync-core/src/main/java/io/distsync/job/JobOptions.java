@@ -13,9 +13,10 @@ public final class JobOptions {
     private static final int MAX_CATCH_UP = 1_000;
     private static final int MAX_ATTEMPTS = 1_000_000;
     private static final JobOptions DEFAULTS =
-            new JobOptions(1, JobSchedule.NEVER, 0, 10_000, 3, 0, Duration.ofSeconds(30));
+            new JobOptions(1, true, JobSchedule.NEVER, 0, 10_000, 3, 0, Duration.ofSeconds(30));
 
     private final int catchUp;
+    private final boolean catchUpOnChange;
     private final long maxCatchUpAgeMillis;
     private final int retries;
     private final long retryDelayMillis;
@@ -25,6 +26,7 @@ public final class JobOptions {
 
     private JobOptions(
             int catchUp,
+            boolean catchUpOnChange,
             long maxCatchUpAgeMillis,
             int retries,
             long retryDelayMillis,
@@ -32,6 +34,7 @@ public final class JobOptions {
             long timeLimitMillis,
             Duration lease) {
         this.catchUp = catchUp;
+        this.catchUpOnChange = catchUpOnChange;
         this.maxCatchUpAgeMillis = maxCatchUpAgeMillis;
         this.retries = retries;
         this.retryDelayMillis = retryDelayMillis;
@@ -56,7 +59,19 @@ public final class JobOptions {
             throw new IllegalArgumentException(
                     "catch-up must be from 0 to " + MAX_CATCH_UP + " runs, or ALL, but is " + runs);
         }
-        return new JobOptions(runs, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+        return new JobOptions(
+                runs, catchUpOnChange, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+    }
+
+    /**
+     * Returns a copy whose schedule starts now if it replaces another one. By default, it catches up if the former schedule has
+     * missed a due time. This option suits a job that was turned off on purpose.
+     *
+     * @since 0.3.0
+     */
+    public JobOptions withoutCatchUpOnChange() {
+        return new JobOptions(
+                catchUp, false, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
     }
 
     /**
@@ -68,7 +83,8 @@ public final class JobOptions {
      */
     public JobOptions withMaxCatchUpAge(Duration value) {
         long millis = JobSchedule.millis("maximum catch-up age", value, Duration.ofSeconds(1));
-        return new JobOptions(catchUp, millis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+        return new JobOptions(
+                catchUp, catchUpOnChange, millis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
     }
 
     /**
@@ -80,6 +96,7 @@ public final class JobOptions {
     public JobOptions withRetries(int value) {
         return new JobOptions(
                 catchUp,
+                catchUpOnChange,
                 maxCatchUpAgeMillis,
                 count("retries", value),
                 retryDelayMillis,
@@ -96,7 +113,8 @@ public final class JobOptions {
      */
     public JobOptions withRetryDelay(Duration value) {
         long millis = JobSchedule.millis("retry delay", value, Duration.ZERO);
-        return new JobOptions(catchUp, maxCatchUpAgeMillis, retries, millis, repeats, timeLimitMillis, lease);
+        return new JobOptions(
+                catchUp, catchUpOnChange, maxCatchUpAgeMillis, retries, millis, repeats, timeLimitMillis, lease);
     }
 
     /**
@@ -108,6 +126,7 @@ public final class JobOptions {
     public JobOptions withRepeats(int value) {
         return new JobOptions(
                 catchUp,
+                catchUpOnChange,
                 maxCatchUpAgeMillis,
                 retries,
                 retryDelayMillis,
@@ -127,7 +146,8 @@ public final class JobOptions {
      */
     public JobOptions withTimeLimit(Duration value) {
         long millis = JobSchedule.millis("time limit", value, Duration.ofMillis(1));
-        return new JobOptions(catchUp, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, millis, lease);
+        return new JobOptions(
+                catchUp, catchUpOnChange, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, millis, lease);
     }
 
     /**
@@ -139,7 +159,14 @@ public final class JobOptions {
     public JobOptions withLease(Duration value) {
         Duration checked = LeaseKeeper.checkLease("lease", value);
         return new JobOptions(
-                catchUp, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, checked);
+                catchUp,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                checked);
     }
 
     private static int count(String setting, int value) {
@@ -151,6 +178,10 @@ public final class JobOptions {
 
     int catchUp() {
         return catchUp;
+    }
+
+    boolean catchUpOnChange() {
+        return catchUpOnChange;
     }
 
     long maxCatchUpAgeMillis() {

@@ -63,7 +63,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
             return stored;
         }
         long restOfInitialDelay = Math.min(Math.max(0, stored.since() - now), schedule.initialDelayMillis());
-        long since = formerNextDue > now ? now + restOfInitialDelay : stored.since();
+        long since = formerNextDue > now || !options.catchUpOnChange() ? now + restOfInitialDelay : stored.since();
         return definition(since, stored.paused(), stored.requested());
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.modes;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -32,6 +33,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextClosedEvent;
 
 /** An application without a web server. The property {@code parts} selects what it does, and its output reports its life. */
 @ImportAutoConfiguration({
@@ -84,12 +86,23 @@ public final class WorkerApplication {
                         context.getBean(SyncRegistry.class).register(ServiceInstance.of("worker", "127.0.0.1", 1));
                         lead(elections, "idle", () -> {});
                     }
+                    case "pool" -> replaceConnectionsOnClose(context);
                     case "blocked" -> block(context.getBean(SyncService.class), elections);
                     case "failure" -> throw new IllegalStateException("the runner fails");
                     default -> throw new IllegalArgumentException(part);
                 }
             }
         };
+    }
+
+    /** Leaves the pool with a login in progress, as a longer outage does. */
+    private static void replaceConnectionsOnClose(ConfigurableApplicationContext context) {
+        HikariDataSource pool = context.getBean(HikariDataSource.class);
+        context.addApplicationListener(event -> {
+            if (event instanceof ContextClosedEvent) {
+                pool.getHikariPoolMXBean().softEvictConnections();
+            }
+        });
     }
 
     private static void block(SyncService service, SyncElections elections) {

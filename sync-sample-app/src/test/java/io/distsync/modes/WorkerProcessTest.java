@@ -139,7 +139,10 @@ class WorkerProcessTest {
     void stopsWithoutPostgres() throws Exception {
         PostgresServer postgres = PostgresServer.shared();
         try (FaultProxy proxy = FaultProxy.to(postgres.port())) {
-            start("jdbc", ALL, "--spring.datasource.url=" + PostgresServer.url(proxy.port(), postgres.createDatabase()))
+            start(
+                            "jdbc",
+                            ALL + ",pool",
+                            "--spring.datasource.url=" + PostgresServer.url(proxy.port(), postgres.createDatabase()))
                     .terminateAfter(proxy::hold);
         }
     }
@@ -210,6 +213,7 @@ class WorkerProcessTest {
             Matcher closed = Pattern.compile("closed after (\\S+)").matcher(output());
             assertThat(closed.find()).as(output()).isTrue();
             assertThat(Duration.parse(closed.group(1))).as(output()).isLessThan(LIMIT);
+            assertThat(output()).contains("The shutdown no longer waits");
         }
     }
 }

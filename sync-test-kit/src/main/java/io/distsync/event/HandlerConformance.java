@@ -367,8 +367,7 @@ abstract class HandlerConformance extends ProjectionTestBase {
     void failedFuture() {
         Node node = new Node();
         CompletableFuture<Void> effect = new CompletableFuture<>();
-        EventHandlerOptions options =
-                EventHandlerOptions.fromBeginning().withRetryTime(Duration.ZERO).withStallTime(Duration.ofMillis(1));
+        EventHandlerOptions options = EventHandlerOptions.fromBeginning().withStallTime(Duration.ofMillis(1));
         List<EventHandler> handlers = Stream.of(node, new Node())
                 .map(each -> each.store
                         .asyncHandler("mail", options, (event, token) -> effect)
@@ -386,7 +385,8 @@ abstract class HandlerConformance extends ProjectionTestBase {
             effect.completeExceptionally(new ArithmeticException("refused"));
         }
 
-        ProjectionStatus failed = eventually().until(handlers.get(0)::status, status -> status.state() == State.FAILED);
+        ProjectionStatus failed =
+                eventually().until(handlers.get(0)::status, status -> status.state() == State.RETRYING);
         assertThat(failed.problem()).contains("event 1", "ArithmeticException");
         assertThat(failed.active().checkpoint()).isEqualTo(Version.ABSENT);
     }

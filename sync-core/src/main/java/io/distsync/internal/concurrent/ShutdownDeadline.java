@@ -2,8 +2,11 @@ package io.distsync.internal.concurrent;
 
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -41,6 +44,7 @@ public final class ShutdownDeadline implements AutoCloseable {
     private final long startNanos;
     private final long workNanos;
     private final Supplier<? extends CompletionStage<?>> probe;
+    private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
     private long overtimeNanos = STORE_TIME.toNanos();
     private CompletableFuture<?> reply = CompletableFuture.completedFuture(null);
     private long nextProbeAt;
@@ -78,6 +82,12 @@ public final class ShutdownDeadline implements AutoCloseable {
         if (CURRENT.get() == this) {
             CURRENT.remove();
         }
+    }
+
+    /** Returns whether this thread shuts down an exiting JVM whose store does not answer. */
+    public static boolean isExitingWithoutStore() {
+        ShutdownDeadline deadline = CURRENT.get();
+        return deadline != null && deadline.isStoreSilent() && isJvmExiting();
     }
 
     /** Returns whether this thread's time for work has passed. */
@@ -163,10 +173,17 @@ public final class ShutdownDeadline implements AutoCloseable {
                 return over;
             }
             probeStore();
-            if (working.getAsBoolean() ? now >= workEnd : isStoreSilent()) {
+            boolean forWork = working.getAsBoolean();
+            if (forWork ? now >= workEnd : isStoreSilent()) {
+                abandoned.add(forWork ? "work that still runs" : "the store, which does not answer");
                 return false;
             }
         }
+    }
+
+    /** Describes what the deadline has stopped waiting for. */
+    public List<String> abandoned() {
+        return abandoned.stream().sorted().toList();
     }
 
     private synchronized boolean hasOvertime() {

@@ -110,9 +110,13 @@ public enum LogEvent implements DocumentedLogEvent {
     READINESS_AWAITED(
             "sync.readiness.awaited",
             Level.WARN,
-            "scheduled runs and projection switches have waited ten seconds for the application's runners"),
+            "scheduled runs, event handlers and projection switches have waited ten seconds for the application's runners"),
+    SHUTDOWN_CUT_SHORT(
+            "sync.shutdown.cut_short", Level.WARN, "the shutdown no longer waits for running work or for the store"),
     READINESS_TIMED_OUT(
-            "sync.readiness.timed_out", Level.WARN, "scheduled runs start although a runner has not returned"),
+            "sync.readiness.timed_out",
+            Level.WARN,
+            "scheduled runs and event handlers start although a runner has not returned"),
     STATE_LISTENER_ON_MAP(
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_RECORD_REPEATED(
@@ -193,6 +197,14 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.projection.retrying",
             Level.WARN,
             "a projection retries after an outage, a failed event or a failed deletion of old rows"),
+    PROJECTION_STALLED(
+            "sync.projection.stalled",
+            Level.WARN,
+            "one call of a projection or an event handler has lasted for the stall time"),
+    PROJECTION_RESULT_IGNORED(
+            "sync.projection.result_ignored",
+            Level.WARN,
+            "an event handler is defined with the deprecated method, which awaits no result"),
     PROJECTION_NOT_STARTED(
             "sync.projection.not_started",
             Level.WARN,
@@ -270,6 +282,12 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.jobs.missed",
             Level.WARN,
             "due times that are more than a minute old exceed the catch-up of their job"),
+    JOBS_RESCHEDULED("sync.jobs.rescheduled", Level.INFO, "live configuration has changed, enabled or disabled a job"),
+    JOBS_ROLLBACK_FORCED(
+            "sync.jobs.rollback_forced",
+            Level.WARN,
+            "the transaction of a job rolls back for an exception that its rules would commit"),
+    JOBS_ABANDONED("sync.jobs.abandoned", Level.WARN, "the node has stopped without the outcome of an attempt"),
     JOBS_LATE(
             "sync.jobs.late",
             Level.WARN,

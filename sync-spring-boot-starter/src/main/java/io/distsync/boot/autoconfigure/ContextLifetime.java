@@ -5,12 +5,17 @@ import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.ShutdownTimes;
 import io.distsync.internal.concurrent.ShutdownDeadline;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.node.NodeEntry;
 import io.distsync.time.TimeSource;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -33,6 +38,8 @@ final class ContextLifetime
      * A failed refresh publishes no event. Its first sign is that the starting thread stops or destroys a bean, so this bean
      * counts as running in the first phase that stops. Any sign that the startup continues ends that deadline again.
      */
+
+    private static final Logger log = LoggerFactory.getLogger(ContextLifetime.class);
 
     private final ApplicationContext context;
     private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
@@ -98,6 +105,18 @@ final class ContextLifetime
     @Override
     public void postProcessBeforeDestruction(Object bean, String beanName) {
         stop();
+        if (ShutdownDeadline.isExitingWithoutStore() && bean instanceof DataSource pool) {
+            shortenClose(pool);
+        }
+    }
+
+    /** HikariCP replaces the connections that have timed out, and its close waits a login timeout for them, 30 seconds by default. */
+    private static void shortenClose(DataSource pool) {
+        try {
+            pool.setLoginTimeout(1);
+        } catch (SQLException | RuntimeException e) {
+            log.debug("Failed to shorten the login timeout of a closing pool", e);
+        }
     }
 
     @Override
@@ -141,6 +160,12 @@ final class ContextLifetime
 
     private void endDeadline() {
         if (deadline != null) {
+            deadline.abandoned()
+                    .forEach(awaited -> LogEvent.SHUTDOWN_CUT_SHORT
+                            .on(log)
+                            .log(
+                                    "The shutdown no longer waits for {}. The remaining leases of this node expire",
+                                    awaited));
             deadline.close();
             deadline = null;
         }

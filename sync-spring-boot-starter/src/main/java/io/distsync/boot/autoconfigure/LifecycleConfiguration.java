@@ -43,8 +43,8 @@ class LifecycleConfiguration {
 
     private record StartupSection(Readiness readiness) implements StatusSection {
 
-        private static final Map<String, String> DETAILS =
-                Map.of("problem", "scheduled runs and projection switches wait for the application's runners");
+        private static final Map<String, String> DETAILS = Map.of(
+                "problem", "scheduled runs, event handlers and projection switches wait for the application's runners");
 
         @Override
         public String name() {

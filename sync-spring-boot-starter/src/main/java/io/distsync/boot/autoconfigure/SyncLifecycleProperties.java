@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Configuration properties for the startup and the shutdown.
  *
  * @param keepAlive Whether jobs, event handlers, projections, shard listeners and a Raft member keep the JVM alive until the context closes.
- * @param readinessTimeout Maximum time for which scheduled runs wait for the application's runners. From 0s to 365d.
+ * @param readinessTimeout Maximum time for which scheduled runs and event handlers wait for the application's runners. From 0s to 365d.
  * @param shutdownTimeout Maximum time for all waits of the library when the context closes. A longer timeout that is set for one kind of
  *     work extends it. From 5s to 365d.
  * @since 0.3.0

@@ -132,7 +132,7 @@ public final class Readiness implements SmartApplicationListener, AutoCloseable 
             LogEvent.READINESS_AWAITED
                     .on(log)
                     .log(
-                            "Projection switches wait for the application's runners, and so do scheduled runs for up to {}."
+                            "Projection switches wait for the application's runners, and so do scheduled runs and event handlers for up to {}."
                                     + " A runner that does not return should publish ReadinessState.ACCEPTING_TRAFFIC",
                             Text.of(timeout));
         }
@@ -143,7 +143,7 @@ public final class Readiness implements SmartApplicationListener, AutoCloseable 
             LogEvent.READINESS_TIMED_OUT
                     .on(log)
                     .log(
-                            "Starting scheduled runs, although the application is not ready"
+                            "Starting scheduled runs and event handlers, although the application is not ready"
                                     + " after sync.lifecycle.readiness-timeout ({}). Projection switches keep waiting",
                             Text.of(timeout));
         }

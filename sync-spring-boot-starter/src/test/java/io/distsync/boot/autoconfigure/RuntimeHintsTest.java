@@ -251,6 +251,7 @@ class RuntimeHintsTest {
                         "JobMethod org.springframework.util.ClassUtils.isPresent",
                         "JobResult java.lang.Class.getClassLoader",
                         "JobResult org.springframework.util.ClassUtils.isPresent",
+                        "JobTarget java.lang.Class.getClassLoader",
                         "JsonLibraryCheck org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
                         "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",

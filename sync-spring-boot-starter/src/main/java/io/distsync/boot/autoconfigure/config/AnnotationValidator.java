@@ -101,7 +101,8 @@ final class AnnotationValidator {
                         ? keys + ": " + use
                                 + " has an expression that uses beans or classes, so it cannot be validated; correct it, or force the change"
                         : values.describeThrown(keys, e);
-                return Optional.of(new Problem(description, !needsContainer));
+                // Six asterisks would read like a cron expression.
+                return Optional.of(new Problem(description.replace(BindProblems.MASK, "<hidden>"), !needsContainer));
             }
         }
 

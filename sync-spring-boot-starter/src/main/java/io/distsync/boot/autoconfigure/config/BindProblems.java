@@ -28,7 +28,7 @@ import org.springframework.validation.ObjectError;
  */
 final class BindProblems implements PlaceholdersResolver {
 
-    private static final String MASK = "******";
+    static final String MASK = "******";
     private static final int MAX_PROBLEMS = 20;
 
     /** Masking shorter text would hide the limits and the articles in a message. */

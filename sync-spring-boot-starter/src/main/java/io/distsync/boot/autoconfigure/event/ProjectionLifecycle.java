@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.internal.BackgroundWork;
+import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventConsumer;
@@ -41,10 +42,16 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
     private final List<EventConsumer> projections;
     private final ObjectProvider<SyncElections> elections;
     private final List<EventProcessing> work;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean running;
 
     /** @param ownBeans the event stores and projections of this context. A parent context stops its own */
-    ProjectionLifecycle(List<EventConsumer> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
+    ProjectionLifecycle(
+            List<EventConsumer> projections,
+            ObjectProvider<SyncElections> elections,
+            Readiness readiness,
+            Stream<?> ownBeans) {
+        readiness.whenReadyOrTimedOut(() -> ready.complete(null));
         this.projections = projections;
         this.elections = elections;
         this.work =
@@ -62,7 +69,13 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
     @Override
     public void start() {
         work.forEach(EventProcessing::resume);
-        projections.forEach(projection -> projection.start(elections.getObject()));
+        for (EventConsumer consumer : projections) {
+            if (consumer instanceof EventHandler handler) {
+                handler.startAfter(elections.getObject(), ready);
+            } else {
+                consumer.start(elections.getObject());
+            }
+        }
         running = true;
     }
 

@@ -36,11 +36,13 @@ import org.springframework.transaction.PlatformTransactionManager;
 public final class SyncEventAutoConfiguration {
 
     @Bean
-    ProjectionLifecycle syncProjectionLifecycle(ObjectProvider<SyncElections> elections, ApplicationContext context) {
+    ProjectionLifecycle syncProjectionLifecycle(
+            ObjectProvider<SyncElections> elections, Readiness readiness, ApplicationContext context) {
 
         return new ProjectionLifecycle(
                 ConsumerBeans.in(context),
                 elections,
+                readiness,
                 Stream.of(EventStore.class, EventConsumer.class)
                         .flatMap(type -> context.getBeansOfType(type, false, true).values().stream()));
     }

@@ -4,6 +4,7 @@ import io.distsync.boot.internal.method.JobResult;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -27,6 +28,7 @@ final class BodyTransaction implements MethodInterceptor {
     private final @Nullable JobTransactions transactions;
     private final AtomicBoolean warned;
     private boolean uncommitted;
+    private @Nullable Throwable failure;
 
     /** @param warned whether an earlier run of the job has reported a commit without the finish */
     BodyTransaction(JobRun run, @Nullable JobTransactions transactions, AtomicBoolean warned) {
@@ -45,6 +47,7 @@ final class BodyTransaction implements MethodInterceptor {
         try {
             result = body.proceed();
         } catch (Throwable e) {
+            failure = e;
             transactions.rollBack();
             throw e;
         }
@@ -76,6 +79,11 @@ final class BodyTransaction implements MethodInterceptor {
     /** Returns whether the last execution of the body had a transaction that has not committed. */
     boolean isUncommitted() {
         return uncommitted;
+    }
+
+    /** Returns the exception of the body for which the job has rolled the transaction back. */
+    Optional<Throwable> rolledBackFor() {
+        return Optional.ofNullable(uncommitted ? failure : null);
     }
 
     /** A separate class, because Spring's transaction support is optional. */

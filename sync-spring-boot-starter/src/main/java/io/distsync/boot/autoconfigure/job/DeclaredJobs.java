@@ -5,6 +5,7 @@ import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.SyncLifecycleProperties;
 import io.distsync.boot.internal.TestClockCustomizer;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
@@ -17,9 +18,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -30,6 +34,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Keeps the jobs of this node in line with the current values of their {@link SyncJob} annotations. Thread-safe. */
 final class DeclaredJobs implements DisposableBean {
+
+    private static final Logger log = LoggerFactory.getLogger(DeclaredJobs.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final SyncJobs jobs;
@@ -56,6 +62,11 @@ final class DeclaredJobs implements DisposableBean {
     }
 
     private record Plan(Declaration job, JobSchedule schedule, JobOptions options, List<String> optionTexts) {
+
+        /** A schedule that differs from the one before the dash was never in force, so it has missed nothing. */
+        Plan afterDisabling() {
+            return new Plan(job, schedule, options.withoutCatchUpOnChange(), optionTexts);
+        }
 
         boolean isSameAs(@Nullable Plan other) {
             return other != null
@@ -104,15 +115,31 @@ final class DeclaredJobs implements DisposableBean {
     /** Schedules each job again whose attributes have changed. A running attempt continues with its former options. */
     synchronized void refresh() {
         List<Plan> plans = plansOf(declarations);
+        Set<String> wasEnabled = Set.copyOf(enabled.keySet());
         for (Plan former : List.copyOf(enabled.values())) {
             if (plans.stream().noneMatch(former::isSameAs)) {
                 enabled.remove(former.job().name());
                 jobs.unschedule(former.job().name());
+                if (plans.stream()
+                        .noneMatch(plan -> plan.job().name().equals(former.job().name()))) {
+                    logChange(
+                            former,
+                            "is disabled on this node, and catches up if its schedule returns. Use 'manual' to prevent that");
+                }
             }
         }
         plans.stream()
                 .filter(plan -> !plan.isSameAs(enabled.get(plan.job().name())))
-                .forEach(this::enable);
+                .forEach(plan -> {
+                    enable(wasEnabled.contains(plan.job().name()) ? plan : plan.afterDisabling());
+                    logChange(plan, "has a new schedule or new options");
+                });
+    }
+
+    private static void logChange(Plan plan, String change) {
+        LogEvent.JOBS_RESCHEDULED
+                .on(log)
+                .log("Job '{}' {}", Text.quote(plan.job().name()), change);
     }
 
     private static List<Plan> plansOf(List<Declaration> declared) {
@@ -153,6 +180,9 @@ final class DeclaredJobs implements DisposableBean {
     private JobTask taskOf(JobMethod method, JobAttributes attributes, Supplier<Optional<TaskScheduler>> scheduler) {
         boolean testClock = beans.getBeanNamesForType(TestClockCustomizer.class).length > 0;
         FormerLock lock = FormerLock.of(method, attributes, beans, testClock).orElse(null);
+        if (beans.getBeanNamesForType(JobTransactions.class).length > 0 && method.isTransactional()) {
+            RollbackRules.warnOfExemptions(method);
+        }
         boolean keepAlive = beans.getBean(SyncLifecycleProperties.class).keepAlive();
         return new MethodTask(method, beans, jobs, scheduler, keepAlive, lock, testClock, new AtomicBoolean());
     }

@@ -77,6 +77,8 @@ record MethodTask(
             if (lock == null || call.hasEntered()) {
                 throw e;
             }
+        } finally {
+            transaction.rolledBackFor().ifPresent(failure -> RollbackRules.warnIfOverruled(method, failure, beans));
         }
         if (!target.observed() && method.isTransactional()) {
             transaction.warnUnlessJoined();

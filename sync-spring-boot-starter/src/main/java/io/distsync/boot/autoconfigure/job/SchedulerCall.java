@@ -46,6 +46,7 @@ final class SchedulerCall {
     private final AtomicBoolean taken = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable Throwable failure;
+    private volatile boolean stopped;
 
     SchedulerCall(JobTask task, JobRun run, @Nullable Observation observation, boolean keepAlive) {
         this.task = task;
@@ -105,13 +106,8 @@ final class SchedulerCall {
         }
     }
 
-    /** The interrupt of a shutdown hands the run over, and is no error. */
-    private boolean isForErrorHandler(Throwable thrown) {
-        return !(thrown instanceof InterruptedException && run instanceof RunState state && state.isDraining());
-    }
-
     private void runForScheduler() {
-        if (runOnce() && failure != null && isForErrorHandler(failure)) {
+        if (runOnce() && failure != null && !stopped) {
             ReflectionUtils.rethrowRuntimeException(failure);
         }
     }
@@ -137,6 +133,8 @@ final class SchedulerCall {
                 observation.<Exception>scopedChecked(() -> task.run(run));
             }
         } catch (Throwable e) {
+            // The attempt reports its own interrupt, and names the job and the reason.
+            stopped = e instanceof InterruptedException && !run.isValid();
             failure = e;
         } finally {
             if (moved) {

@@ -204,7 +204,7 @@ class AnnotationAttributesTest extends ConfigApplications {
         assertThatThrownBy(() -> app.set(key + "=" + value), "%s=%s", key, value)
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessageContaining(key + ": ")
-                .hasMessageNotContaining(SECRET);
+                .hasMessageNotContainingAny(SECRET, "******");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
+import io.distsync.event.FailurePolicy;
 import io.distsync.event.MapReadModel;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionOptions;
@@ -28,15 +29,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Mono;
@@ -240,6 +247,55 @@ class EventHandlerBeanTest {
 
                     eventually().untilAsserted(() -> assertThat(last.get("a")).contains("5"));
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("Y2: a handler waits for the runners, unless one of them waits for it")
+    void handlerWaitsForReadiness(boolean awaited) {
+        runner.withBean("springApplicationArguments", Object.class).run(context -> {
+            Numbers numbers = context.getBean(Numbers.class);
+            EventHandler bean = context.getBean(EventHandler.class);
+            Version end = numbers.append("3");
+            numbers.store
+                    .blockingHandler("later", EventHandlerOptions.fromBeginning(), (event, token) -> {})
+                    .start(context.getBean(SyncElections.class))
+                    .whenProcessed(end)
+                    .join();
+            assertThat(bean.status().owner()).isNull();
+
+            if (awaited) {
+                bean.whenProcessed(end).join();
+            } else {
+                AvailabilityChangeEvent.publish(
+                        context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+            }
+
+            eventually().until(() -> bean.status().active().checkpoint().equals(end));
+        });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    @DisplayName("V15: a stage that never completes is logged with its event, cancelled and parked")
+    void hungStageFails(CapturedOutput output) {
+        runner.run(context -> {
+            Numbers numbers = context.getBean(Numbers.class);
+            CompletableFuture<Void> never = new CompletableFuture<>();
+            var options = EventHandlerOptions.fromNow()
+                    .withFailurePolicy(FailurePolicy.PARK)
+                    .withRetryTime(Duration.ZERO)
+                    .withStallTime(Duration.ofSeconds(1));
+            EventHandler handler = numbers.store
+                    .asyncHandler("hung", options, (event, token) -> never)
+                    .start(context.getBean(SyncElections.class));
+
+            handler.whenProcessed(numbers.append("3")).join();
+
+            assertThat(never).isCancelled();
+            assertThat(handler.status().active().parked()).hasSize(1);
+            assertThat(output).contains("no progress for 1 s in the call that began with event");
+        });
     }
 
     private static ConditionFactory eventually() {

@@ -103,13 +103,15 @@ class JobWorkTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Object.class, ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
-    void interruptCancelsTheResultOnAnyThread(Class<?> scheduler) throws Exception {
+    @ExtendWith(OutputCaptureExtension.class)
+    void interruptCancelsTheResultOnAnyThread(Class<?> scheduler, CapturedOutput output) throws Exception {
         var context = startRun(scheduler, () -> result("mono"));
 
         jobs(context).stop().join();
 
         assertThat(outcomes(context)).containsExactly(JobOutcome.INTERRUPTED);
         assertThat(work).isCancelled();
+        assertThat(output).doesNotContain("Unexpected error");
     }
 
     @Test

@@ -12,6 +12,7 @@ import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 
 import io.distsync.backend.SyncBackend;
@@ -43,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +54,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
@@ -160,6 +163,22 @@ class SyncJobTest {
 
         assertThat(outcomes(applications.start(Nightly.class, "cron=@monthly", "age=2d")))
                 .containsExactly(MISSED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0 0 0 2 * *, 1", "0 0 0 10 * *, 0"})
+    @DisplayName("J4: a job that is enabled live catches up only with its former schedule")
+    void jobIsEnabledLive(String cron, int runs) {
+        var worker = applications.start(Nightly.class, "cron=0 0 0 2 * *");
+        assertThat(history(worker)).isEmpty();
+        worker.close();
+        var context = applications.start(Nightly.class, "cron=-");
+        applications.advance(context, Duration.ofDays(11)).join();
+
+        TestPropertyValues.of("cron=" + cron).applyTo(context);
+        context.getBean(JobCheck.class).refresh();
+
+        assertThat(history(context)).hasSize(runs);
     }
 
     @Test
@@ -365,6 +384,36 @@ class SyncJobTest {
         var context = applications.start(it -> it.register(Transactions.class, RolledBack.class));
 
         assertThat(trigger(context).detail()).contains("has rolled back");
+    }
+
+    static class Declined {
+
+        @SyncJob(name = "job", cron = "@daily")
+        @Transactional(noRollbackFor = IllegalStateException.class)
+        void run() {
+            throw new IllegalStateException("declined");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void overruledRollbackRuleIsReportedAtStartupAndAtTheRollback(CapturedOutput output) {
+        JobTransactions joined = mock();
+        doAnswer(call -> {
+                    TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+                    return null;
+                })
+                .when(joined)
+                .rollBack();
+        var context = applications.start(it -> {
+            it.register(Transactions.class, Declined.class);
+            it.registerBean(JobTransactions.class, () -> joined);
+        });
+        assertThat(output).contains("Declined.run() ignores noRollbackFor");
+
+        trigger(context);
+
+        assertThat(output).contains("has rolled back, although its rules commit after java.lang.IllegalStateException");
     }
 
     static class Sharded {
