@@ -94,8 +94,8 @@ final class SyncBackupEndpoint {
     }
 
     @ReadOperation
-    Report read() {
-        Status own = status();
+    Report status() {
+        Status own = own();
         return CompletableFuture.completedFuture(backups)
                 .thenCompose(SyncBackups::historyAsync)
                 .orTimeout(HISTORY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -103,7 +103,7 @@ final class SyncBackupEndpoint {
                 .join();
     }
 
-    private Status status() {
+    private Status own() {
         return requireNonNull(status.get());
     }
 
@@ -114,7 +114,7 @@ final class SyncBackupEndpoint {
      * @throws ClientGoneException if the stream fails
      */
     void backUp(OutputStream out, String actor, String reason) {
-        Status idle = status();
+        Status idle = own();
         Backup started = new Backup(time.instant(), actor, 0, 0, null, null, null);
         if (idle.running() != null || !status.compareAndSet(idle, new Status(started, idle.last()))) {
             throw new RejectedException("this node is already making a backup");
@@ -142,11 +142,11 @@ final class SyncBackupEndpoint {
     }
 
     private void report(long topics, long bytes) {
-        status.set(new Status(running().at(topics, bytes), status().last()));
+        status.set(new Status(running().at(topics, bytes), own().last()));
     }
 
     private Backup running() {
-        return requireNonNull(status().running());
+        return requireNonNull(own().running());
     }
 
     Instant now() {
