@@ -1,7 +1,9 @@
 package io.distsync.soak;
 
 import io.distsync.backend.Subscription;
+import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.election.SyncElections;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.Aggregate;
 import io.distsync.event.Aggregates;
 import io.distsync.event.Decider;
@@ -9,13 +11,18 @@ import io.distsync.event.EventHandlerOptions;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.EventsGoneException;
+import io.distsync.event.Expected;
 import io.distsync.event.MapReadModel;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.event.RecordedEvent;
+import io.distsync.event.WrongVersionException;
 import io.distsync.soak.EventCounts.Result;
 import io.distsync.soak.Worker.Action;
+import io.distsync.transaction.jdbc.JdbcTransactions;
 import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,9 +34,10 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** An event store with commands, a projection, a handler and subscriptions. The state of a stream counts its events. */
+/** An event store with commands, staged appends, a projection, a handler and subscriptions. The state of a stream counts its events. */
 final class EventRecipe implements Recipe {
 
     private static final int STREAMS = 20;
@@ -44,12 +52,14 @@ final class EventRecipe implements Recipe {
 
     private final RunContext context;
     private final Node node;
+    private final @Nullable DataSource database;
     private final EventStore<Counted> store;
     private final Aggregates<Long, String, Counted> aggregates;
     private final MapReadModel<Counted, Long> counts;
     private final Projection projection;
 
-    EventRecipe(RunContext context, Node node, SyncElections elections) {
+    EventRecipe(RunContext context, Node node, SyncElections elections, @Nullable DataSource database) {
+        this.database = database;
         this.context = context;
         this.node = node;
         store = EventStore.builder(node.service(), Names.EVENTS, TYPES)
@@ -88,6 +98,7 @@ final class EventRecipe implements Recipe {
     @Override
     public List<Action> actions(Random random, DeferredCloser closer) {
         return List.of(
+                new Action(3, () -> stage(stream(random.nextInt(STREAMS)), random.nextInt(4) == 0)),
                 new Action(14, () -> handle(stream(random.nextInt(STREAMS)), random.nextInt(4) == 0)),
                 new Action(1, () -> context.act("subscription to events", () -> subscribe(closer))));
     }
@@ -108,6 +119,32 @@ final class EventRecipe implements Recipe {
                 }
             });
         }
+    }
+
+    /** A wrong version rolls the transaction back, with any event that it has staged. */
+    private void stage(String stream, boolean rollsBack) throws InterruptedException {
+        DataSource source = database;
+        if (source == null || !(node.backend() instanceof JdbcSyncBackend backend)) {
+            return;
+        }
+        context.countIf("staged append", stream, () -> {
+            try (Connection connection = source.getConnection()) {
+                connection.setNetworkTimeout(
+                        Runnable::run, (int) node.service().timeout().toMillis());
+                connection.setAutoCommit(false);
+                return JdbcTransactions.of(node.service(), backend).execute(connection, tx -> {
+                    long version = tx.version(store, stream);
+                    for (int calls = rollsBack ? 2 : 1; calls > 0; calls--) {
+                        tx.stage(store, stream, Expected.version(version), List.of(new Counted(version + 1)));
+                    }
+                    return true;
+                });
+            } catch (WrongVersionException e) {
+                return false;
+            } catch (SQLException e) {
+                throw new OutcomeUnknownException("the transaction may have committed", e);
+            }
+        });
     }
 
     private void subscribe(DeferredCloser closer) {

@@ -44,6 +44,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** A service with all recipes, its connection to the store, and its workers. */
@@ -89,7 +90,13 @@ final class Node implements AutoCloseable {
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean leaving;
 
-    Node(RunContext context, String name, boolean first, SyncBackend backend, long seed) {
+    Node(
+            RunContext context,
+            String name,
+            boolean first,
+            SyncBackend backend,
+            @Nullable DataSource database,
+            long seed) {
         this.context = context;
         this.name = name;
         random = new Random(seed);
@@ -134,7 +141,7 @@ final class Node implements AutoCloseable {
                 ServiceInstance.of(Names.SERVICE, "127.0.0.1", 0).withId(name));
         shards = new ShardRecipe(context, this);
         jobs = new JobRecipe(context, this, shards.group());
-        events = new EventRecipe(context, this, elections);
+        events = new EventRecipe(context, this, elections, database);
         recipes = List.of(jobs, shards, events, new CacheRecipe(context, this), new ConfigRecipe(context, this));
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /** A PostgreSQL server that forces each commit to the disk. */
 final class PostgresStore implements Store {
@@ -19,7 +20,7 @@ final class PostgresStore implements Store {
     private static final String SESSIONS = "FROM pg_stat_activity WHERE datname = current_database()"
             + " AND backend_type = 'client backend' AND pid <> pg_backend_pid()";
 
-    private static final String ROWS = Stream.of("topic", "entry", "log", "fence", "eviction")
+    private static final String ROWS = Stream.of("topic", "entry", "log", "fence", "eviction", "staged", "stream_lock")
             .map(table -> "(SELECT count(*) FROM sync_" + table + ")")
             .collect(Collectors.joining(" + ", "SELECT ", ""));
 
@@ -54,11 +55,15 @@ final class PostgresStore implements Store {
 
     @Override
     public SyncBackend connect(int slot) {
-        return JdbcSyncBackend.builder(
-                        PostgresServer.dataSource(proxies.get(slot).port(), database))
+        return JdbcSyncBackend.builder(database(slot))
                 .heartbeat(HEARTBEAT)
                 .sweep(SWEEP)
                 .build();
+    }
+
+    @Override
+    public DataSource database(int slot) {
+        return PostgresServer.dataSource(proxies.get(slot).port(), database);
     }
 
     @Override

@@ -30,7 +30,8 @@ final class RunningNodes implements AutoCloseable {
 
     private Node join(int slot, SyncBackend backend) {
         joined++;
-        return new Node(context, "m" + joined, slot == 0, backend, random.nextLong());
+        return new Node(
+                context, "m" + joined, slot == 0, backend, context.store().database(slot), random.nextLong());
     }
 
     /** Returns the nodes, of which one may be stopping or closed. */

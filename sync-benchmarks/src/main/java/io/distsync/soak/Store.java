@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The servers of one mode. They use only loopback. One thread at a time injects faults, and any thread may measure. */
 interface Store extends AutoCloseable {
@@ -24,6 +26,11 @@ interface Store extends AutoCloseable {
 
     /** Returns a backend that uses the slot's proxy. The earlier backend of that slot is closed. */
     SyncBackend connect(int slot);
+
+    /** Returns connections through the slot's proxy, if the backend can join their transactions. */
+    default @Nullable DataSource database(int slot) {
+        return null;
+    }
 
     /** Starts a proxy to the port for each node. */
     static List<FaultProxy> proxiesTo(int port) {

@@ -23,7 +23,7 @@ class RecipeChecksTest {
     @SuppressWarnings("NullAway") // a node in local mode needs no servers
     private final RunContext context = new RunContext(Plan.of(Plan.Mode.REDIS, Duration.ofMinutes(1), 1), null);
 
-    private final Node node = new Node(context, "a", true, LocalSyncBackend.create(), 1);
+    private final Node node = new Node(context, "a", true, LocalSyncBackend.create(), null, 1);
 
     @AfterEach
     void closeNode() {

@@ -3,6 +3,7 @@ package io.distsync.backend;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,4 +56,14 @@ public interface BackendTransaction {
      * they receive the changes with the next heartbeat.
      */
     void afterCommit();
+
+    /**
+     * Returns the staging area of an event store, whose reads are valid until the next rollback to a savepoint. If the result is
+     * empty, the caller locks the head and commits instead.
+     *
+     * @since 0.3.0
+     */
+    default Optional<StagingArea> staging(String topic) {
+        return Optional.empty();
+    }
 }

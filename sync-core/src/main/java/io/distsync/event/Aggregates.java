@@ -229,7 +229,7 @@ public final class Aggregates<S, C, E> {
 
     private CommandResult<S, E> handleInTurn(String stream, @Nullable String commandId, C command) {
         Objects.requireNonNull(command, "command");
-        log.topic().requireNotHeld();
+        log.topic().requireNotHeld(stream);
         Lock lock = locks.computeIfAbsent(
                 Math.floorMod(requireOwned(stream).hashCode(), STRIPES), stripe -> new ReentrantLock(true));
         long deadlineNanos = log.topic().deadlineNanos();

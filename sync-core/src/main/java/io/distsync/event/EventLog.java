@@ -7,11 +7,13 @@ import io.distsync.SyncTracing;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.StagingArea;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.event.internal.append.Append;
 import io.distsync.event.internal.append.Appender;
 import io.distsync.event.internal.append.PendingAppend;
+import io.distsync.event.internal.append.Stager;
 import io.distsync.event.internal.format.EventId;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.read.AppendWatch;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,7 @@ final class EventLog<E> {
     private final Callbacks readThreads;
     private final EventWork work;
     private final Appender appender;
+    private final Consumer<PendingAppend> submitter;
     private final AppendWatch watch;
 
     private final UUID firstId;
@@ -89,6 +93,7 @@ final class EventLog<E> {
                 new Callbacks(Callbacks.limitedPool("distsync-events-read", READ_THREADS), runtime.scheduler());
         this.appender = new Appender(
                 name, topic, this.maxBytes, LeaseOptions.lease("receipt", idempotencyWindow), runtime.callbacks());
+        this.submitter = appender::submit;
         this.watch = new AppendWatch(topic, readThreads);
         this.idempotencyWindow = idempotencyWindow;
         this.work = new EventWork(() -> HandlerStart.now(this));
@@ -111,6 +116,10 @@ final class EventLog<E> {
         this.runtime = shared.runtime;
         this.readThreads = shared.readThreads;
         this.appender = new Appender(name, joined, maxBytes, LeaseOptions.ttl(shared.idempotencyWindow), Runnable::run);
+        StagingArea area = joined.staging();
+        this.submitter = area == null
+                ? appender::submit
+                : new Stager(name, shared.topic, joined.map(), area, maxBytes, shared.idempotencyWindow)::submit;
         this.watch = shared.watch;
         this.idempotencyWindow = shared.idempotencyWindow;
         this.work = shared.work;
@@ -174,7 +183,6 @@ final class EventLog<E> {
             Function<List<byte[]>, Append> toAppend) {
         ArgumentChecks.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
         requireOpen();
-        topic.requireNotHeld();
         SyncTracing.Span span = topic.startSpan();
         try {
             Map<String, String> common = merge(RawTopic.headers(span), ArgumentChecks.metadata(callerMetadata.get()));
@@ -182,9 +190,10 @@ final class EventLog<E> {
             for (T event : events) {
                 encoded.add(encoder.apply(event, common));
             }
-            PendingAppend pending =
-                    new PendingAppend(requireFitsCommit(toAppend.apply(encoded)), topic.deadlineNanos(), span);
-            appender.submit(pending);
+            Append append = requireFitsCommit(toAppend.apply(encoded));
+            topic.requireNotHeld(append.stream());
+            PendingAppend pending = new PendingAppend(append, topic.deadlineNanos(), span);
+            submitter.accept(pending);
             return pending;
         } catch (RuntimeException e) {
             RawTopic.endSpan(span, e);

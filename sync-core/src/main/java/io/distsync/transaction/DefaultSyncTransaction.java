@@ -62,6 +62,19 @@ final class DefaultSyncTransaction implements SyncTransaction {
     }
 
     @Override
+    public <E> long stage(EventStore<E> store, String stream, Expected expected, List<? extends E> events) {
+        return callOnStream(store, stream, Access.WRITE, joined -> joined.append(stream, expected, events))
+                .version();
+    }
+
+    @Override
+    public <E> long stageOnce(
+            EventStore<E> store, String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
+        return callOnStream(store, stream, Access.WRITE, joined -> joined.appendOnce(stream, expected, events))
+                .version();
+    }
+
+    @Override
     public <E> List<RecordedEvent<E>> read(EventStore<E> store, String stream, long after, int limit) {
         return call(store, Access.READ, joined -> joined.read(stream, after, limit));
     }
@@ -73,7 +86,7 @@ final class DefaultSyncTransaction implements SyncTransaction {
 
     @Override
     public long version(EventStore<?> store, String stream) {
-        return call(store, Access.READ, joined -> joined.version(stream));
+        return callOnStream(store, stream, Access.READ, joined -> joined.version(stream));
     }
 
     @Override
@@ -139,7 +152,16 @@ final class DefaultSyncTransaction implements SyncTransaction {
         return calls.call(
                 RecipeMap.of(topic.map()),
                 access,
-                joined -> call.apply(Joinable.of(recipe).copy().apply(recipe, topic.on(joined))));
+                joined -> call.apply(Joinable.of(recipe).copy().apply(recipe, topic.on(joined, null))));
+    }
+
+    private <T, R> R callOnStream(T store, String stream, Access access, Function<T, R> call) {
+        RawTopic topic = topicOf(store);
+        return calls.callOnStream(
+                RecipeMap.of(topic.map()),
+                stream,
+                access,
+                (joined, area) -> call.apply(Joinable.of(store).copy().apply(store, topic.on(joined, area))));
     }
 
     private <T> RawTopic topicOf(T recipe) {

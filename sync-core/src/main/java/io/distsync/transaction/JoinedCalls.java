@@ -6,6 +6,7 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StagingArea;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.internal.concurrent.HeldTopics;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,7 @@ final class JoinedCalls {
     private final Map<String, ProvisionalCommits> commitsByTopic = new LinkedHashMap<>();
     private final Set<String> topicsInWrite = new HashSet<>();
     private @Nullable String lastTopic;
+    private @Nullable StagingArea lastArea;
     private Phase phase = Phase.ACTIVE;
 
     JoinedCalls(HeldTopics heldTopics, BackendTransaction store) {
@@ -74,6 +77,30 @@ final class JoinedCalls {
 
     /** Applies the function to a copy of the map that works inside the transaction. */
     <V, R> R call(RecipeMap<V> map, Access access, Function<RecipeMap<V>, R> call) {
+        return call(map, access, null, call);
+    }
+
+    /**
+     * Applies the function to a copy of an event store's map that reads from its staging area. Without an area, this is an
+     * ordinary {@link #call}. A read uses the area only for a stream that the transaction has locked.
+     */
+    <V, R> R callOnStream(
+            RecipeMap<V> map, String stream, Access access, BiFunction<RecipeMap<V>, @Nullable StagingArea, R> call) {
+        requireActive();
+        String topic = map.topic().name();
+        Lock lock = Lock.stream(topic, stream);
+        StagingArea area = access == Access.WRITE || locks.holds(lock)
+                ? store.staging(topic).orElse(null)
+                : null;
+        if (area != null) {
+            List.of(Lock.head(topic), lock).forEach(locks::requireAvailable);
+            List.of(Lock.anyStream(topic), lock).forEach(locks::add);
+            lastArea = area;
+        }
+        return call(map, access, area, joined -> call.apply(joined, area));
+    }
+
+    private <V, R> R call(RecipeMap<V> map, Access access, @Nullable StagingArea area, Function<RecipeMap<V>, R> call) {
         requireActive();
         String topic = map.topic().name();
         if (access == Access.WRITE && !topicsInWrite.add(topic)) {
@@ -81,7 +108,7 @@ final class JoinedCalls {
                     + "' must not write its own topic: return the new state or the events instead");
         }
         try {
-            Call requests = new Call(map, access);
+            Call requests = new Call(map, access, area);
             return requests.run(() -> call.apply(map.through(requests, requests)));
         } finally {
             if (access == Access.WRITE) {
@@ -102,7 +129,7 @@ final class JoinedCalls {
 
     void fence(String topic, String name, Version token) {
         requireActive();
-        Lock fence = new Lock(topic, Limits.checkKey(name));
+        Lock fence = Lock.fence(topic, Limits.checkKey(name));
         Version newest = acquiring(List.of(fence), () -> store.raiseFence(topic, name, token));
         if (newest != null) {
             throw new StaleTokenException(
@@ -115,6 +142,7 @@ final class JoinedCalls {
     /** Sends a request that acquires the locks, unless it would wait for another transaction of this thread. */
     private <R extends @Nullable Object> R acquiring(List<Lock> needed, Supplier<R> request) {
         needed.forEach(locks::requireAvailable);
+        needed.forEach(lock -> locks.requireAvailable(Lock.anyStream(lock.topic())));
         lastTopic = needed.get(0).topic();
         R reply = request.get();
         needed.forEach(locks::add);
@@ -125,7 +153,7 @@ final class JoinedCalls {
         List<Lock> needed = new ArrayList<>(List.of(Lock.head(commit.topic())));
         for (Check check : commit.checks()) {
             if (check instanceof Check.Fence fence) {
-                needed.add(new Lock(commit.topic(), fence.name()));
+                needed.add(Lock.fence(commit.topic(), fence.name()));
             }
         }
         return needed;
@@ -142,7 +170,9 @@ final class JoinedCalls {
         requireActive();
         phase = Phase.ENDED;
         try {
-            if (commitsByTopic.isEmpty() && lastTopic != null) {
+            if (lastArea != null) {
+                lastArea.beforeCommit();
+            } else if (commitsByTopic.isEmpty() && lastTopic != null) {
                 var unused = headOf(lastTopic);
             }
             commitsByTopic.forEach(
@@ -196,11 +226,13 @@ final class JoinedCalls {
     private final class Call extends BlockingBackend implements TimeSource {
 
         private final RecipeMap<?> map;
+        private final @Nullable StagingArea area;
         private final long startedNanos;
         private boolean needsLock;
         private long waitedNanos;
 
-        Call(RecipeMap<?> map, Access access) {
+        Call(RecipeMap<?> map, Access access, @Nullable StagingArea area) {
+            this.area = area;
             this.map = map;
             this.startedNanos = map.time().nanos();
             this.needsLock = access == Access.WRITE;
@@ -219,6 +251,9 @@ final class JoinedCalls {
         @Override
         Page readNow(String topic, Selection selection) {
             requireActive();
+            if (area != null) {
+                return area.read(selection);
+            }
             if (needsLock) {
                 long before = nanos();
                 acquiring(List.of(Lock.head(topic)), () -> {

@@ -27,7 +27,8 @@ import java.util.function.UnaryOperator;
  * see them only after the commit. Every returned version and position is provisional until then: after a rollback, another
  * change receives the same revision.
  *
- * <p><b>Locks.</b> A write locks its whole topic or event store until the transaction ends. Other writers wait, and readers do
+ * <p><b>Locks.</b> {@link #stage} locks one stream, and any other write its whole topic or event store,
+ * until the transaction ends. Other writers wait, and readers do
  * not. A read locks nothing, unless it must expire an overdue entry. Write rows first and topics last, and {@link #lock} several topics together.
  *
  * <p><b>Failures.</b> Each call is atomic, and nothing is retried. A refusal, such as a stale token, a wrong version or an
@@ -87,8 +88,35 @@ public interface SyncTransaction {
     <V> TransactionalMap<V> map(Topic<V> topic);
 
     /**
+     * Locks one stream and performs an {@link EventStore#append} whose events receive their positions after the commit. Every read
+     * that starts after the commit sees them. At each isolation level, the expectation applies to the latest version of the stream.
+     *
+     * <p>A newer holder of the expectation's {@linkplain Expected#withFence fence} waits for this transaction. The fence may stay
+     * raised after a rollback. Reading the staged events in the same transaction needs their positions, so it locks the whole event
+     * store; {@link #version} does not. A store that cannot stage, such as that of a test, performs an {@link #append}.
+     *
+     * @return the version of the stream after these events
+     * @throws IllegalStateException if this transaction has staged with an older token of the same fence
+     * @throws io.distsync.event.WrongVersionException if the stream does not meet the expectation
+     * @since 0.3.0
+     */
+    default <E> long stage(EventStore<E> store, String stream, Expected expected, List<? extends E> events) {
+        return append(store, stream, expected, events).version();
+    }
+
+    /**
+     * Performs a {@link #stage} that is safe to repeat, as {@link EventStore#appendOnce} is. A rollback also forgets the event ids.
+     *
+     * @since 0.3.0
+     */
+    default <E> long stageOnce(
+            EventStore<E> store, String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
+        return appendOnce(store, stream, expected, events).version();
+    }
+
+    /**
      * Locks the event store and performs an {@link EventStore#append}. A {@linkplain Expected#withFence fence} is checked
-     * immediately, and a rollback leaves it unchanged.
+     * immediately, and a rollback leaves it unchanged. Prefer {@link #stage} unless you need the position.
      *
      * @throws io.distsync.event.WrongVersionException if the stream does not meet the expectation
      */

@@ -20,7 +20,7 @@ import java.util.List;
 /** One thread repeats a transaction that inserts a row, updates a state and appends an event. */
 final class OrderTransactions {
 
-    private static final String TABLE =
+    static final String TABLE =
             "CREATE TABLE orders (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, article text NOT NULL)";
     private static final String TOPIC = "stock";
     private static final String STREAM = "orders";
@@ -58,7 +58,7 @@ final class OrderTransactions {
         return trial(order, pool, state, new InsertJournal(pool));
     }
 
-    private static void insertOrder(Connection connection) throws SQLException {
+    static void insertOrder(Connection connection) throws SQLException {
         Pool.execute(connection, "INSERT INTO orders (article) VALUES (?)", ItemAdded.SAMPLE.article());
     }
 

@@ -47,7 +47,8 @@ public final class PostgresComparisons {
                 lock("lock", "1 thread locks and unlocks", 1),
                 lock("lock-contended", "50 threads, one lock", 50).withFirstPeers(1), // ShedLock cannot wait
                 listener(),
-                transaction());
+                transaction(),
+                outbox());
     }
 
     private Comparison updates(String name, String description, Function<Store, Trial> workload) {
@@ -97,6 +98,15 @@ public final class PostgresComparisons {
                 Metric.RATE,
                 distsync(OrderTransactions::joined),
                 contender("by hand", OrderTransactions::byHand));
+    }
+
+    private Comparison outbox() {
+        return comparison(
+                "outbox",
+                "16 threads commit a row and an event after 5 ms of work",
+                Metric.RATE,
+                distsync(OutboxTransactions::staged),
+                contender("INSERT", OutboxTransactions::byHand));
     }
 
     private Comparison comparison(String name, String description, Metric metric, Contender... contenders) {

@@ -83,7 +83,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
         acquire(Lock.head(commit.topic()));
         for (Check check : commit.checks()) {
             if (check instanceof Check.Fence fence) {
-                acquire(new Lock(commit.topic(), fence.name()));
+                acquire(Lock.fence(commit.topic(), fence.name()));
             }
         }
         TopicStore current = copyOf(commit.topic());
@@ -137,7 +137,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
 
     @Override
     public @Nullable Version raiseFence(String topic, String name, Version token) {
-        acquire(new Lock(topic, name));
+        acquire(Lock.fence(topic, name));
         RequestId request = new RequestId(ThreadLocalRandom.current().nextLong(), 1);
         CommitResult result = run(
                 topic,

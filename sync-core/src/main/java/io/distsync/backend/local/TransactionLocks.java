@@ -83,7 +83,7 @@ final class TransactionLocks {
             requireFree(commit.topic(), commit.request().sender());
             for (Check check : commit.checks()) {
                 if (check instanceof Check.Fence fence) {
-                    requireFree(new Lock(commit.topic(), fence.name()));
+                    requireFree(Lock.fence(commit.topic(), fence.name()));
                 }
             }
         }

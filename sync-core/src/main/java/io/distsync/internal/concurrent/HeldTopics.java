@@ -5,10 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The topics and fences that the open transactions of each thread have locked. A thread that waits for its own transaction
+ * The topics, fences and streams that the open transactions of each thread have locked. A thread that waits for its own transaction
  * never proceeds, and the store cannot see this deadlock, because the wait uses another connection.
  */
 public final class HeldTopics {
@@ -18,14 +17,34 @@ public final class HeldTopics {
     /**
      * A lock in the store.
      *
-     * @param fence the name of a fence, or {@code null} for the head of the topic
+     * @param name the name of the fence or the stream
      */
-    public record Lock(String topic, @Nullable String fence) {
+    public record Lock(Kind kind, String topic, String name) {
 
         /** Returns the lock that every write to the topic needs. */
         public static Lock head(String topic) {
-            return new Lock(topic, null);
+            return new Lock(Kind.HEAD, topic, "");
         }
+
+        public static Lock fence(String topic, String name) {
+            return new Lock(Kind.FENCE, topic, name);
+        }
+
+        public static Lock stream(String topic, String name) {
+            return new Lock(Kind.STREAM, topic, name);
+        }
+
+        /** Returns the mark of a transaction that has locked any stream. No other transaction can then lock the whole topic. */
+        public static Lock anyStream(String topic) {
+            return stream(topic, "");
+        }
+    }
+
+    /** The part of a topic that a lock covers. */
+    public enum Kind {
+        HEAD,
+        FENCE,
+        STREAM
     }
 
     private final Map<Thread, Map<Lock, Holder>> holdersByThread = new ConcurrentHashMap<>(0);
@@ -41,7 +60,8 @@ public final class HeldTopics {
         Map<Lock, Holder> holders = holdersByThread.get(Thread.currentThread());
         if (holders != null && holders.containsKey(lock)) {
             throw new IllegalStateException("an open transaction of this thread has locked "
-                    + (lock.fence() == null ? "" : "a fence of ") + "topic '" + lock.topic()
+                    + (lock.kind() == Kind.HEAD ? "" : lock.kind() == Kind.FENCE ? "a fence of " : "a stream of ")
+                    + "topic '" + lock.topic()
                     + "', so this write would wait for its own thread; write through that SyncTransaction, or after it"
                     + " has ended");
         }
@@ -62,9 +82,17 @@ public final class HeldTopics {
 
         /** Throws {@link IllegalStateException} if another transaction of this thread holds the lock. */
         public void requireAvailable(Lock lock) {
-            if (holdersByThread.getOrDefault(Thread.currentThread(), Map.of()).get(lock) != this) {
+            if (!holds(lock)) {
                 requireFree(lock);
             }
+        }
+
+        /** Returns whether this transaction has acquired the lock. */
+        public boolean holds(Lock lock) {
+            return holdersByThread
+                            .getOrDefault(Thread.currentThread(), Map.of())
+                            .get(lock)
+                    == this;
         }
 
         /** Records a lock that the transaction has acquired. */

@@ -8,6 +8,7 @@ import io.distsync.SyncTracing;
 import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.StagingArea;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.codec.RoundTrips;
@@ -37,6 +38,7 @@ public final class RawTopic {
     private final ServiceContext context;
     private final Map<Type, ExactFormat<?>> exactFormats;
     private final Executor completions;
+    private final @Nullable StagingArea staging;
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
     public RawTopic(SyncService service, String topic, TopicOptions.Retention retention) {
@@ -46,24 +48,32 @@ public final class RawTopic {
         context = map.context();
         exactFormats = new ConcurrentHashMap<>();
         completions = context.dispatcher()::complete;
+        staging = null;
     }
 
-    private RawTopic(RecipeMap<byte[]> map, Map<Type, ExactFormat<?>> exactFormats) {
+    private RawTopic(RecipeMap<byte[]> map, Map<Type, ExactFormat<?>> exactFormats, @Nullable StagingArea staging) {
         this.map = map;
         this.context = map.context();
         this.exactFormats = exactFormats;
         this.completions = Runnable::run;
+        this.staging = staging;
     }
 
     /** Returns the topic on a map from {@link RecipeMap#through}. All its work runs on the caller's thread. */
-    public RawTopic on(RecipeMap<byte[]> joined) {
-        return new RawTopic(joined, exactFormats);
+    public RawTopic on(RecipeMap<byte[]> joined, @Nullable StagingArea area) {
+        return new RawTopic(joined, exactFormats, area);
     }
 
-    /** Rejects a write that would wait for a transaction of the calling thread. */
-    public void requireNotHeld() {
+    /** Returns the area for the appends of a joined call, if that call stages them. */
+    public @Nullable StagingArea staging() {
+        return staging;
+    }
+
+    /** Rejects a write to a stream that would wait for a transaction of the calling thread. */
+    public void requireNotHeld(String stream) {
         if (context.heldTopics().isUsed()) {
             context.heldTopics().requireFree(HeldTopics.Lock.head(map.topic().name()));
+            context.heldTopics().requireFree(HeldTopics.Lock.stream(map.topic().name(), stream));
         }
     }
 

@@ -104,7 +104,7 @@ final class TopicClient<T> {
             held.requireFree(HeldTopics.Lock.head(topic));
             for (Check check : checks) {
                 if (check instanceof Check.Fence fence) {
-                    held.requireFree(new HeldTopics.Lock(topic, fence.name()));
+                    held.requireFree(HeldTopics.Lock.fence(topic, fence.name()));
                 }
             }
         }

@@ -5,6 +5,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
@@ -48,8 +49,9 @@ interface Dialect {
      *
      * @param page the page, or {@code null} if a selected entry must expire first
      * @param reportUse whether the next heartbeat must report the topic, so that it does not become idle
+     * @param staged the selected payloads that the page lacks, by key, because they must move first
      */
-    record Read(@Nullable Page page, boolean reportUse) {}
+    record Read(@Nullable Page page, boolean reportUse, Map<String, Payload> staged) {}
 
     /** The outcome of the renewal of one lease. */
     enum Renewal {
@@ -156,6 +158,9 @@ interface Dialect {
 
     /** Returns the operations on the queues of turns. */
     PlaceTable places();
+
+    /** Returns the operations on staged appends. */
+    StagingTable staging();
 
     /** Returns the layout that the tables had when the connection was opened. */
     int layout();

@@ -68,6 +68,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final JoinableConnections joinable;
     private final Feeds feeds;
     private final Announcer announcer;
+    private final Mover mover;
     private final Outbox outbox;
     private final JdbcTurns turns;
     private final Migration migration;
@@ -89,6 +90,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.backgroundReads = new BackgroundReads(settings.concurrentCalls());
         this.joinable = new JoinableConnections(database, workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
+        this.mover = new Mover(workers, writer, announcer, scheduler);
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
         Sweeper sweeper = new Sweeper(workers, announcer, outbox, settings.secondLook(), this::expireAndRead);
         this.turns = new JdbcTurns(database, settings, workers, scheduler);
@@ -145,7 +147,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     public BackendTransaction join(Connection connection) {
         Dialect dialect = dialect(false);
         joinable.check(requireNonNull(connection, "connection"), dialect);
-        return new JoinedTransaction(connection, dialect, settings, announcer, database.hasCurrentLayout());
+        return new JoinedTransaction(connection, dialect, settings, announcer, mover, database.hasCurrentLayout());
     }
 
     /**
@@ -215,7 +217,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                     if (read.reportUse() && settings.sweeps()) {
                         feeds.markUsed(stored);
                     }
-                    return read.page() != null
+                    return read.page() != null && read.staged().isEmpty()
                             ? CompletableFuture.completedFuture(read.page())
                             : expireAndRead(stored, selection);
                 });
@@ -298,6 +300,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         monitor.close();
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try {
+            mover.await(topic -> true, CLOSE_TIMEOUT.dividedBy(4));
             outbox.close(CLOSE_TIMEOUT.dividedBy(4));
             // Other nodes should learn at once that this node has released its locks.
             announcer.awaitSent(CLOSE_TIMEOUT.dividedBy(2));

@@ -5,30 +5,40 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.backend.BackendTransaction;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StagingArea;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the calls of a backend on a connection of the application, without ending its transaction. */
 final class JoinedTransaction implements BackendTransaction {
 
+    private static final Duration MOVE_WAIT = Duration.ofSeconds(1);
+
     private final Connection connection;
     private final Dialect dialect;
     private final JdbcSettings settings;
     private final Announcer announcer;
-    private final boolean hasTurns;
+    private final Mover mover;
+    private final boolean hasCurrentLayout;
+    private final Map<String, JoinedStaging> areas = new HashMap<>();
 
     /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
     private final Map<String, Version> heads = new HashMap<>();
@@ -39,12 +49,18 @@ final class JoinedTransaction implements BackendTransaction {
     private long lastReplyNanos = System.nanoTime();
 
     JoinedTransaction(
-            Connection connection, Dialect dialect, JdbcSettings settings, Announcer announcer, boolean hasTurns) {
+            Connection connection,
+            Dialect dialect,
+            JdbcSettings settings,
+            Announcer announcer,
+            Mover mover,
+            boolean hasCurrentLayout) {
         this.connection = connection;
         this.dialect = dialect;
         this.settings = settings;
         this.announcer = announcer;
-        this.hasTurns = hasTurns;
+        this.mover = mover;
+        this.hasCurrentLayout = hasCurrentLayout;
     }
 
     @Override
@@ -54,7 +70,12 @@ final class JoinedTransaction implements BackendTransaction {
 
     @Override
     public void lock(String topic, Selection selection) {
-        lockHeads(List.of(topic), keysOf(selection));
+        String stored = stored(topic);
+        if (areas.containsKey(stored)) { // Two transactions would deadlock if each waited for all streams.
+            run("locking the topic '" + topic + "'", () -> lockAndRead(stored, Selection.none()));
+        } else {
+            lockHeads(List.of(topic), keysOf(selection));
+        }
     }
 
     private void lockHeads(Collection<String> topics, List<String> keys) {
@@ -71,14 +92,52 @@ final class JoinedTransaction implements BackendTransaction {
         String stored = stored(topic);
         requireNonNull(selection, "selection");
         return run("the read of topic '" + topic + "'", () -> {
-            Page page = dialect.read(connection, stored, selection, true).page();
-            if (page == null) {
-                page = dialect.expireAndRead(
-                        connection, stored, selection, locking(List.of(stored), keysOf(selection)));
-                heads.put(stored, page.head());
+            Dialect.Read read = dialect.read(connection, stored, selection, true);
+            Page page = read.page();
+            if (page != null && !read.staged().isEmpty()) {
+                page = hasWritten(stored, selection) ? null : withMoved(stored, selection, page, read.staged());
             }
-            return page;
+            return page == null ? lockAndRead(stored, selection) : page;
         });
+    }
+
+    /** Has another connection move the entries that this snapshot sees as staged, so that the read locks nothing. */
+    private @Nullable Page withMoved(String stored, Selection selection, Page page, Map<String, Payload> staged) {
+        Page moved = staged.size() > Limits.MAX_PAGE
+                ? null
+                : mover.moveAndRead(stored, Selection.keys(List.copyOf(staged.keySet())));
+        if (moved == null
+                || !staged.equals(moved.entries().stream().collect(Collectors.toMap(Entry::key, Entry::payload)))) {
+            return null; // An erasure since the snapshot would otherwise mix two moments.
+        }
+        Page merged = new SortedEntries()
+                .addAll(page.entries())
+                .addAll(moved.entries())
+                .page(moved.head(), selection);
+        return new Page(merged.head(), merged.entries(), merged.more() || page.more());
+    }
+
+    private boolean hasWritten(String stored, Selection selection) {
+        JoinedStaging area = areas.get(stored);
+        return !hasCurrentLayout
+                || locked.contains(stored)
+                || (area != null && area.refresh().hasStaged(selection));
+    }
+
+    private Page lockAndRead(String stored, Selection selection) throws SQLException {
+        Page page = dialect.expireAndRead(connection, stored, selection, locking(List.of(stored), keysOf(selection)));
+        heads.put(stored, page.head());
+        return page;
+    }
+
+    /** A transaction that may hold the head does not stage, because other connections cannot see or extend its entries. */
+    @Override
+    public Optional<StagingArea> staging(String topic) {
+        String stored = stored(topic);
+        return hasCurrentLayout && !locked.contains(stored) && mover.hasStarted()
+                ? Optional.of(areas.computeIfAbsent(stored, absent -> new JoinedStaging(this, mover, stored))
+                        .refresh())
+                : Optional.empty();
     }
 
     @Override
@@ -110,12 +169,19 @@ final class JoinedTransaction implements BackendTransaction {
     public void afterCommit() {
         heads.forEach(announcer::announce);
         heads.clear();
+        areas.keySet().forEach(mover::request);
+        if (!areas.values().stream().allMatch(JoinedStaging::seesLatest)) {
+            mover.await(
+                    areas::containsKey,
+                    MOVE_WAIT); // A move after its snapshot could fail the caller's next transaction.
+        }
+        areas.clear();
     }
 
     /** Before its first lock in a topic, the transaction gives way to the nodes that are waiting for their turn. */
-    private Dialect.Locking locking(List<String> topics, Collection<String> keys) {
+    Dialect.Locking locking(List<String> topics, Collection<String> keys) {
         List<String> awaited = topics.stream()
-                .filter(topic -> hasTurns && !locked.contains(topic))
+                .filter(topic -> hasCurrentLayout && !locked.contains(topic))
                 .toList();
         locked.addAll(awaited);
         return new Dialect.Locking(
@@ -132,6 +198,10 @@ final class JoinedTransaction implements BackendTransaction {
 
     private String stored(String topic) {
         return settings.stored(Limits.checkTopic(topic));
+    }
+
+    <R> R run(String action, Database.Call<R> call) {
+        return run(action, () -> call.run(dialect, connection));
     }
 
     /** No failure leaves an effect, because only the application can commit the transaction. */

@@ -11,11 +11,13 @@ import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -68,6 +70,14 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 CASE WHEN current_setting('transaction_timeout', true) <> '0'
                     THEN set_config('transaction_timeout', '0', true) END""";
 
+    /** A snapshot with staged events would hold half of their transaction. The next attempt follows in the same round trip. */
+    private static final String MOVE_STAGED =
+            "ROLLBACK; " + PostgresDialect.inTransactions("SELECT @schema@.sync_prepare_snapshot()") + "; ";
+
+    /** Keeps a listing from moving staged events, for which it might have to wait. */
+    private static final String READ_ONLY =
+            " WHERE (SELECT set_config('transaction_read_only', 'on', true) IS NOT NULL)";
+
     /**
      * Has the rows of {@code sync_peek}. That function reads the clock, so in an old snapshot it would pass over leases that their
      * holders have renewed since. The length of a payload is known without fetching it.
@@ -91,7 +101,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
     public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
         return dialect.call(
                 connection,
-                dialect.callOf("sync_list_topics", 3),
+                dialect.callOf("sync_list_topics", 3) + READ_ONLY,
                 false,
                 arguments -> arguments.text(low).text(high).integer(limit),
                 PostgresAdmin::toNames);
@@ -119,13 +129,35 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
 
     @Override
     public Moment beginSnapshot(Connection connection) throws SQLException {
-        PostgresDialect inside = dialect.insideTransaction();
-        return inside.call(
-                connection,
-                "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " + inSchema(START_SNAPSHOT),
-                false,
-                arguments -> {},
-                row -> new Moment(inside, PostgresDialect.only(row).getLong(1)));
+        String begin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " + START_SNAPSHOT
+                + (dialect.layout() < 2 ? ", false" : ", EXISTS (SELECT FROM @schema@.sync_staged_topics())")
+                + " AS staged";
+        long deadline = System.nanoTime() + Database.SETUP_TIMEOUT.toNanos();
+        for (String sql = begin; System.nanoTime() - deadline < 0; sql = MOVE_STAGED + begin) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(inSchema(sql));
+                ResultSet row = PostgresDialect.only(lastResult(statement));
+                if (!row.getBoolean("staged")) {
+                    return new Moment(dialect.insideTransaction(), row.getLong(1));
+                }
+            } catch (SQLException e) {
+                if (dialect.classify(e) != Dialect.ErrorKind.LOCKED) {
+                    throw e;
+                }
+            }
+        }
+        throw BackendUnavailableException.busy(
+                "the snapshot did not start, because staged events could not move within "
+                        + Database.SETUP_TIMEOUT.toSeconds()
+                        + " s; a transaction holds their event store, or an import is still moving");
+    }
+
+    private static ResultSet lastResult(Statement statement) throws SQLException {
+        ResultSet last = statement.getResultSet();
+        while (statement.getMoreResults(Statement.KEEP_CURRENT_RESULT) || statement.getUpdateCount() >= 0) {
+            last = statement.getResultSet();
+        }
+        return last;
     }
 
     @Override

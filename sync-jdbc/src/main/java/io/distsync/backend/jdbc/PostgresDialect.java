@@ -281,6 +281,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public StagingTable staging() {
+        return new PostgresStaging(this);
+    }
+
+    @Override
     public int layout() {
         return layout;
     }

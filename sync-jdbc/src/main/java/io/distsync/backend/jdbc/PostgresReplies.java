@@ -41,6 +41,7 @@ final class PostgresReplies {
         private final List<Entry> entries = new ArrayList<>();
         private Version head = Version.ABSENT;
         private boolean overdue;
+        private final Map<String, Payload> staged = new HashMap<>();
         private boolean reportUse;
 
         void add(String tag, ResultSet row) throws SQLException {
@@ -50,7 +51,13 @@ final class PostgresReplies {
                     reportUse = row.getInt("index") == 1;
                 }
                 case "entry" -> entries.add(entry(row));
-                case "overdue" -> overdue = true;
+                case "overdue" -> {
+                    if (row.getInt("index") == 1) {
+                        staged.put(StoredText.decode(row.getBytes("key")), Payload.ofBytes(row.getBytes("payload")));
+                    } else {
+                        overdue = true;
+                    }
+                }
                 default -> throw new SQLException("the reply has the unknown tag " + tag);
             }
         }
@@ -73,7 +80,8 @@ final class PostgresReplies {
         while (rows.next()) {
             selected.add(rows.getString("tag"), rows);
         }
-        return new Dialect.Read(selected.overdue ? null : selected.toPage(selection), selected.reportUse);
+        return new Dialect.Read(
+                selected.overdue ? null : selected.toPage(selection), selected.reportUse, selected.staged);
     }
 
     static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps, Consumer<String> contended)

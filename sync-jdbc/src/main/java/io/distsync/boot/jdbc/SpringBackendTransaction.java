@@ -3,12 +3,18 @@ package io.distsync.boot.jdbc;
 import io.distsync.backend.BackendTransaction;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StagingArea;
 import io.distsync.error.NotAppliedException;
 import io.distsync.version.Version;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
@@ -53,6 +59,12 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
     }
 
     @Override
+    public Optional<StagingArea> staging(String topic) {
+        beforeHead();
+        return call(() -> store.staging(topic)).map(Staging::new);
+    }
+
+    @Override
     public void afterCommit() {
         store.afterCommit();
     }
@@ -91,5 +103,50 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
             case "57014" -> new QueryTimeoutException(message, cause);
             default -> failure;
         };
+    }
+
+    private final class Staging implements StagingArea {
+
+        private final StagingArea area;
+
+        Staging(StagingArea area) {
+            this.area = area;
+        }
+
+        @Override
+        public Locked lock(String prefix, String turnKey, Collection<String> fences) {
+            return call(() -> area.lock(prefix, turnKey, fences));
+        }
+
+        @Override
+        public Map<String, Version> fences(Collection<String> names) {
+            return call(() -> area.fences(names));
+        }
+
+        @Override
+        public boolean holdsFence(String name) {
+            return area.holdsFence(name);
+        }
+
+        @Override
+        public Page read(Selection selection) {
+            return call(() -> area.read(selection));
+        }
+
+        @Override
+        public void add(List<Mutation.Put> entries, Payload indexPart, long size) {
+            call(() -> {
+                area.add(entries, indexPart, size);
+                return area;
+            });
+        }
+
+        @Override
+        public void beforeCommit() {
+            call(() -> {
+                area.beforeCommit();
+                return area;
+            });
+        }
     }
 }

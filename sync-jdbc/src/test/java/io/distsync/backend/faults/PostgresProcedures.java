@@ -18,8 +18,13 @@ import java.util.List;
 final class PostgresProcedures {
 
     private static final String SCRIPTS = "sync-jdbc/src/main/resources/io/distsync/backend/jdbc/";
-    private static final List<String> TABLES =
-            List.of("sync.sync_store", "sync.sync_log", "sync.sync_entry", "sync.sync_fence", "sync.sync_topic");
+    private static final List<String> TABLES = List.of(
+            "sync.sync_store",
+            "sync.sync_log",
+            "sync.sync_entry",
+            "sync.sync_fence",
+            "sync.sync_topic",
+            "sync.sync_staged");
 
     private final PostgresDeployment shop;
     private final ManualCommands manual;

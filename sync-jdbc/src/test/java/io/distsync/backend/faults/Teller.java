@@ -21,13 +21,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
-/** Makes random transfers. Each one writes a row, an event and a state in one transaction, which may roll back. */
+/** Makes random transfers. Each one writes a row, an event and a state in one transaction, which may roll back. A teller that stages omits the state, so its transactions overlap. */
 final class Teller {
 
     static final String TABLE = "CREATE TABLE transfer (id text PRIMARY KEY, account text, amount bigint)";
     static final Topic<Total> TOTAL = Topic.of("total", Total.class).withInitial(() -> new Total(0, 0, ""));
 
     private static final Duration BACK_OFF = Duration.ofMillis(20);
+    private static final List<Integer> LEVELS = List.of(
+            Connection.TRANSACTION_READ_COMMITTED,
+            Connection.TRANSACTION_REPEATABLE_READ,
+            Connection.TRANSACTION_SERIALIZABLE);
 
     record Transferred(String id, long amount) {}
 
@@ -48,17 +52,20 @@ final class Teller {
     private final JdbcTransactions transactions;
     private final EventStore<Transferred> events;
     private final BiConsumer<Outcome, String> outcomes;
+    private final boolean stages;
     private int count;
 
     /** Creates a teller. Its seed is part of its transfer ids, so it must be unique. */
     Teller(
             int port,
             long seed,
+            boolean stages,
             JdbcTransactions transactions,
             EventStore<Transferred> events,
             BiConsumer<Outcome, String> outcomes) {
         this.port = port;
         this.seed = seed;
+        this.stages = stages;
         this.random = new Random(seed);
         this.transactions = transactions;
         this.events = events;
@@ -68,14 +75,20 @@ final class Teller {
     /**
      * Makes transfers until the test kills the process.
      *
-     * @param arguments the port and the seed
+     * @param arguments the port, the seed, and whether the teller stages
      */
     public static void main(String[] arguments) {
         int port = Integer.parseInt(arguments[0]);
         JdbcSyncBackend backend = PostgresStore.builder(port).build();
         SyncService service = SyncService.using(backend);
         BiConsumer<Outcome, String> reports = (outcome, id) -> Processes.report(outcome.name(), id, "");
-        new Teller(port, Long.parseLong(arguments[1]), JdbcTransactions.of(service, backend), events(service), reports)
+        new Teller(
+                        port,
+                        Long.parseLong(arguments[1]),
+                        Boolean.parseBoolean(arguments[2]),
+                        JdbcTransactions.of(service, backend),
+                        events(service),
+                        reports)
                 .workWhile(() -> true);
     }
 
@@ -98,13 +111,17 @@ final class Teller {
 
     private void transact(Connection connection) throws SQLException {
         List<String> ids = new ArrayList<>();
+        if (stages) {
+            connection.setTransactionIsolation(LEVELS.get(random.nextInt(LEVELS.size())));
+        }
+        boolean locksStore = !stages || random.nextInt(8) == 0;
         try {
             transactions.execute(connection, transaction -> {
                 for (int left = 1 + random.nextInt(3); left > 0; left--) {
                     String id = seed + ":" + ++count;
                     Savepoint savepoint = random.nextBoolean() ? connection.setSavepoint() : null;
                     ids.add(id);
-                    transfer(connection, transaction, id);
+                    transfer(connection, transaction, id, "account-" + (left + random.nextInt(2)), locksStore);
                     if (savepoint != null && random.nextBoolean()) {
                         connection.rollback(savepoint);
                         ids.remove(id);
@@ -125,8 +142,9 @@ final class Teller {
         }
     }
 
-    private void transfer(Connection connection, SyncTransaction transaction, String id) throws SQLException {
-        String account = "account-" + random.nextInt(5);
+    private void transfer(
+            Connection connection, SyncTransaction transaction, String id, String account, boolean locksStore)
+            throws SQLException {
         long amount = 1L + random.nextInt(1_000);
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO transfer VALUES (?, ?, ?)")) {
             insert.setString(1, id);
@@ -134,7 +152,14 @@ final class Teller {
             insert.setLong(3, amount);
             insert.execute();
         }
-        transaction.append(events, account, Expected.any(), List.of(new Transferred(id, amount)));
-        transaction.update(TOTAL, total -> new Total(total.transfers() + 1, total.amount() + amount, id));
+        List<Transferred> event = List.of(new Transferred(id, amount));
+        if (locksStore) {
+            transaction.append(events, account, Expected.any(), event);
+        } else {
+            transaction.stage(events, account, Expected.any(), event);
+        }
+        if (!stages) {
+            transaction.update(TOTAL, total -> new Total(total.transfers() + 1, total.amount() + amount, id));
+        }
     }
 }

@@ -52,6 +52,17 @@ class TransferFaultsTest {
     private final List<Object> receivedEvents = new CopyOnWriteArrayList<>();
     private final List<Total> receivedTotals = new CopyOnWriteArrayList<>();
 
+    private boolean stages;
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("io.distsync.backend.faults.FaultTestBase#seeds")
+    @DisplayName(
+            "T18: rows, staged events and their subscribers agree after rollbacks and kills, at all isolation levels")
+    void rowsAndStagedEventsAgree(long seed) {
+        stages = true;
+        rowsAndEventsAgree(seed);
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.distsync.backend.faults.FaultTestBase#seeds")
     @DisplayName("rows, events, a state and their subscribers agree after rollbacks and kills")
@@ -66,7 +77,8 @@ class TransferFaultsTest {
             DistributedSync<Total> total = service.sync(Teller.TOTAL);
             eventually().until(() -> total.status().isCurrent());
             total.onChange(state -> receivedTotals.add(state.value()));
-            Teller teller = new Teller(store.port(), seed, JdbcTransactions.of(service, backend), events, this::record);
+            Teller teller =
+                    new Teller(store.port(), seed, stages, JdbcTransactions.of(service, backend), events, this::record);
             CompletableFuture<Void> work = CompletableFuture.runAsync(
                     () -> teller.workWhile(running::get), task -> new Thread(task, "teller").start());
 
@@ -108,7 +120,7 @@ class TransferFaultsTest {
         Process process = processes.launch(
                 Teller.class,
                 List.of("-cp", System.getProperty("java.class.path")),
-                List.of(String.valueOf(store.port()), String.valueOf(seed)),
+                List.of(String.valueOf(store.port()), String.valueOf(seed), String.valueOf(stages)),
                 report -> record(Outcome.valueOf(report.event()), report.subject()));
         eventually().until(() -> outcomes.keySet().stream().anyMatch(id -> id.startsWith(seed + ":")));
         return process.pid();
@@ -136,7 +148,9 @@ class TransferFaultsTest {
                                 .boxed()
                                 .toList()));
         eventually().untilAsserted(() -> assertThat(List.copyOf(receivedEvents)).isEqualTo(stored));
-        eventually().untilAsserted(() -> assertThat(List.copyOf(receivedTotals)).isEqualTo(totals(stored)));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(List.copyOf(receivedTotals)).isEqualTo(stages ? List.of() : totals(stored)));
         log.info(
                 "{} transfers are stored, and {} were rolled back",
                 stored.size(),

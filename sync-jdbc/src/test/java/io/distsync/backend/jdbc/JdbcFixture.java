@@ -32,7 +32,8 @@ public final class JdbcFixture implements BackendFixture {
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
     private static final Duration SWEEP = Duration.ofMillis(50);
     private static final Duration BOUND = Duration.ofSeconds(20);
-    private static final List<String> TABLES = List.of("sync_topic", "sync_entry", "sync_log", "sync_fence");
+    private static final List<String> TABLES =
+            List.of("sync_topic", "sync_entry", "sync_log", "sync_fence", "sync_staged");
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final PostgresServer server;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PostgresRestoreTest {
 
     private static final List<String> TABLES =
-            List.of("sync_entry", "sync_fence", "sync_log", "sync_store", "sync_topic");
+            List.of("sync_entry", "sync_fence", "sync_log", "sync_staged", "sync_store", "sync_topic");
     private static final Duration TTL = Duration.ofMinutes(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Payload VALUE = Payload.ofInteger(1);
@@ -214,11 +214,8 @@ class PostgresRestoreTest {
     }
 
     private boolean hasAllPrimaryKeys() {
-        return "5"
-                .equals(
-                        server.query(
-                                database,
-                                "SELECT count(*) FROM pg_class WHERE relname LIKE 'sync%pkey' AND relname <> 'sync_eviction_pkey'"));
+        return TABLES.stream()
+                .allMatch(table -> server.query(database, "SELECT to_regclass('" + table + "_pkey')") != null);
     }
 
     private Version write(JdbcSyncBackend backend) {

@@ -60,7 +60,7 @@ class Shop {
         public void place(String id, int quantity) {
             jdbc.update("INSERT INTO orders VALUES (?, ?)", id, quantity);
             SyncTransaction tx = transactions.current();
-            tx.append(events, id, Expected.absent(), List.of(new OrderPlaced(quantity)));
+            tx.stage(events, id, Expected.absent(), List.of(new OrderPlaced(quantity)));
             tx.update(Stock.class, stock -> stock.minus(quantity));
         }
 

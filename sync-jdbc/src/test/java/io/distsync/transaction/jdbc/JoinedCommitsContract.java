@@ -538,4 +538,24 @@ abstract class JoinedCommitsContract {
         remaining.set(0);
         writer.get();
     }
+
+    @Test
+    @DisplayName("T1: staged appends commit and roll back with their transaction")
+    void stagedAppendsFollowTheirTransaction() {
+        List<NewEvent<Booked>> once = List.of(NewEvent.of("id", new Booked(2)));
+        rollBack(tx -> tx.stageOnce(events, "account", Expected.any(), once));
+        commit(tx -> {
+            assertThat(tx.stage(events, "account", Expected.absent(), List.of(new Booked(1))))
+                    .isOne();
+            assertThat(tx.stageOnce(events, "account", Expected.any(), once)).isEqualTo(2);
+            assertThat(tx.stageOnce(events, "account", Expected.any(), once)).isEqualTo(2);
+        });
+
+        assertThat(accounts.load("account").state().amount()).isEqualTo(3);
+        try (EventStore<Booked> full =
+                EventStore.builder(sync, events.name(), Bank.TYPES).maxBytes(1).build()) {
+            commit(tx -> assertThatThrownBy(() -> tx.stageOnce(full, "other", Expected.any(), once))
+                    .hasMessageContaining("its limit is 1"));
+        }
+    }
 }

@@ -29,9 +29,9 @@ class Checkout {
                 .query(Long.class)
                 .single();
 
-        // Each of these writes locks its topic until the transaction ends, so they come after the row.
+        // These writes lock the stream and the stock until the transaction ends, so they come after the row.
         SyncTransaction tx = transactions.current();
-        tx.append(events, OrderPlaced.STREAM, Expected.any(), List.of(new OrderPlaced(id, quantity)));
+        tx.stage(events, OrderPlaced.STREAM, Expected.any(), List.of(new OrderPlaced(id, quantity)));
         tx.update(Stock.class, stock -> stock.minus(quantity));
 
         // Other orders wait for those locks. Call a remote payment service outside the transaction.

@@ -1,7 +1,9 @@
 package io.distsync.event.internal.append;
 
+import io.distsync.error.RejectedException;
 import io.distsync.event.Expected;
 import io.distsync.event.internal.format.Tail;
+import io.distsync.internal.message.Text;
 import io.distsync.lease.Fence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,11 @@ public record Append(
     @Nullable
     Fence fence() {
         return precondition.fence();
+    }
+
+    RejectedException reusedId() {
+        return new RejectedException("event id '" + Text.quote(ids.get(0)) + "' was already appended to stream '"
+                + Text.quote(stream) + "', in a different or trimmed batch");
     }
 
     /** Returns an upper bound for the payload bytes that this append adds to a commit. */

@@ -221,9 +221,7 @@ public final class Appender {
             nextSizeReadAt = totals.bytes() + maxBytes / SIZE_READS_PER_LIMIT;
         }
         if (totals.bytes() >= maxBytes) {
-            RejectedException full =
-                    new RejectedException("event store '" + Text.quote(store) + "' holds " + totals.bytes()
-                            + " bytes, and its limit is " + maxBytes + "; trim it, delete streams or raise maxBytes");
+            RejectedException full = full(store, totals.bytes(), maxBytes);
             batch.forEach(each -> failUnlessRepeated(each, full));
             batch.clear();
             return;
@@ -231,6 +229,11 @@ public final class Appender {
         if (!reads.isEmpty()) {
             assumeTails(batch, reads);
         }
+    }
+
+    static RejectedException full(String store, long bytes, long maxBytes) {
+        return new RejectedException("event store '" + Text.quote(store) + "' holds " + bytes
+                + " bytes, and its limit is " + maxBytes + "; trim it, delete streams or raise maxBytes");
     }
 
     private void assumeTails(List<PendingAppend> batch, Map<String, CompletableFuture<MapPage<byte[]>>> reads) {
@@ -284,6 +287,12 @@ public final class Appender {
                 stopCohort(Keys.cohortOf(key));
             } else {
                 staleStreams.add(Keys.streamOf(key));
+                if (check.version().isAbsent()
+                        && !Objects.requireNonNull(failed.current()).present()) { // See StagingArea.lock.
+                    batch.stream()
+                            .filter(each -> each.stream().equals(Keys.streamOf(key)))
+                            .forEach(PendingAppend::markLockedOut);
+                }
             }
         }
         staleStreams.forEach(tails::onConflict);
@@ -325,8 +334,7 @@ public final class Appender {
             succeedIfRepeated(
                     pending,
                     () -> receipt.read(topic.map(), pending.stream()),
-                    new RejectedException("event id '" + Text.quote(ids.get(0)) + "' was already appended to stream '"
-                            + Text.quote(pending.stream()) + "', in a different or trimmed batch"));
+                    pending.append().reusedId());
         }
     }
 

@@ -3,6 +3,10 @@ package io.distsync.event.internal.append;
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.StagingArea;
 import io.distsync.event.internal.format.Chunk;
 import io.distsync.event.internal.format.Cohort;
 import io.distsync.event.internal.format.CohortPointer;
@@ -147,6 +151,21 @@ final class ChunkLayout {
         }
         commit.putSequential(Keys.INDEX, IndexItem.encode(index), LeaseOptions.none())
                 .add(Keys.APPENDED, bytes);
+    }
+
+    /** Stages the chunks of a layout without a cohort. The store adds the index entry and the size when it moves them. */
+    void stageIn(StagingArea area, List<Mutation.Put> receipts) {
+        List<Mutation.Put> entries = new ArrayList<>();
+        Map<String, List<Run>> index = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Draft draft : drafts) {
+            entries.add(new Mutation.Put(
+                    draft.key, Payload.ofBytes(Chunk.encode(draft.key, null, draft.runs)), LeaseRule.none()));
+            index.put(draft.key, draft.runs);
+            bytes += IndexItem.sizeOf(draft.key, draft.runs);
+        }
+        entries.addAll(receipts);
+        area.add(entries, Payload.ofBytes(IndexItem.encodeItems(index)), bytes);
     }
 
     Stored stored(CommitOutcome.Committed<byte[]> committed) {

@@ -49,15 +49,17 @@ public final class Fencing {
             for (CommitOutcome.Failed<byte[]> failed : conflict.failed()) {
                 if (failed.check() instanceof Check.Fence check
                         && fence.tokens().containsKey(check.name())) {
-                    Version newest = Objects.requireNonNull(failed.fence());
-                    return new StaleTokenException(
-                            "the event store was not written: fence '" + Text.quote(check.name())
-                                    + "' has seen a newer token than " + FencingToken.of(check.token()) + ": "
-                                    + FencingToken.of(newest),
-                            newest);
+                    return stale(check.name(), check.token(), Objects.requireNonNull(failed.fence()));
                 }
             }
         }
         return null;
+    }
+
+    static StaleTokenException stale(String name, Version token, Version newest) {
+        return new StaleTokenException(
+                "the event store was not written: fence '" + Text.quote(name) + "' has seen a newer token than "
+                        + FencingToken.of(token) + ": " + FencingToken.of(newest),
+                newest);
     }
 }

@@ -28,6 +28,7 @@ public final class PendingAppend {
     private volatile boolean done;
     private volatile boolean awaited;
     private boolean guessed; // accessed only by the appender
+    private int lockouts; // likewise
 
     public PendingAppend(Append append, long deadlineNanos, SyncTracing.Span span) {
         this.append = append;
@@ -51,6 +52,15 @@ public final class PendingAppend {
         }
         guessed = true;
         return append.precondition().isAbsent() ? Tail.EMPTY : append.basis();
+    }
+
+    void markLockedOut() {
+        lockouts++;
+    }
+
+    /** Returns the number of attempts that have found the stream locked by a transaction. */
+    int lockouts() {
+        return lockouts;
     }
 
     boolean isCommand() {

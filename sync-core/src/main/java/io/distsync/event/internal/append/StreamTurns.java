@@ -2,6 +2,8 @@ package io.distsync.event.internal.append;
 
 import io.distsync.SyncMap;
 import io.distsync.internal.recipe.RetryTurn;
+import io.distsync.internal.service.RecipeMap;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +17,8 @@ final class StreamTurns {
     /* Threads. Any thread may call isEmpty(). Only the appender calls the other methods. */
 
     private record Aside(RetryTurn turn, CompletableFuture<Void> started, List<PendingAppend> appends) {}
+
+    private static final int MAX_PAUSE_MILLIS = 100;
 
     private final SyncMap<?> map;
     private final Runnable wake;
@@ -56,8 +60,9 @@ final class StreamTurns {
     void setAside(PendingAppend append) {
         Aside aside = waiting.get(append.stream());
         if (aside == null) {
+            int lockouts = append.lockouts();
             RetryTurn turn = new RetryTurn(map, append.stream(), append.deadlineNanos());
-            aside = new Aside(turn, turn.request(), new ArrayList<>());
+            aside = new Aside(turn, turn.request().thenCompose(started -> pause(lockouts)), new ArrayList<>());
             waiting.put(append.stream(), aside);
             var unused = aside.started().thenRun(wake);
         }
@@ -65,6 +70,18 @@ final class StreamTurns {
         if (append.isCommand()) {
             aside.started().complete(null);
         }
+    }
+
+    /** Gives a transaction time to release the stream. Further transactions wait for the turn of this node meanwhile. */
+    private CompletableFuture<Void> pause(int lockouts) {
+        if (lockouts == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        RecipeMap.of(map)
+                .timer()
+                .schedule(() -> ended.complete(null), Duration.ofMillis(Math.min(2L * lockouts, MAX_PAUSE_MILLIS)));
+        return ended;
     }
 
     /** Returns the appends whose wait has ended, in the order of each stream. */

@@ -3,6 +3,7 @@ package io.distsync.event.internal.format;
 import io.distsync.MapEntry;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -48,6 +49,12 @@ public record IndexItem(String key, int events, int size, long revision, Version
                 out.writeNumber(sizeOf(chunk.getKey(), chunk.getValue()));
             }
         });
+    }
+
+    /** Omits the layout and the count, so that a store can join the items of several appends. */
+    public static byte[] encodeItems(Map<String, List<Run>> chunks) {
+        byte[] entry = encode(chunks);
+        return Arrays.copyOfRange(entry, 2, entry.length);
     }
 
     public static List<IndexItem> of(MapEntry<byte[]> entry) {

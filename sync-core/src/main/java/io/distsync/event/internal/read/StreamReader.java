@@ -53,7 +53,7 @@ public record StreamReader(SyncMap<byte[]> map, String stream) {
     }
 
     /** Returns the last entry that starts at or before the number. */
-    Tail entryAt(long number) {
+    public Tail entryAt(long number) {
         return resolve(() -> entriesThrough(number, 1), page -> Tail.of(page, Cohort.read(map, page.entries())));
     }
 
