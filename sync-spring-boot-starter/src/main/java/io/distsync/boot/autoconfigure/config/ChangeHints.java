@@ -45,8 +45,10 @@ record ChangeHints(BindingPolicy policy, LiveEnvironment live, boolean rebindsBe
         }
     }
 
-    /** @param guessed the keys of a dry run, which must not reveal that a bean already has their values */
-    Obstacles obstacles(ConfigSnapshot before, ConfigDocument next, Set<String> keys, Set<String> guessed) {
+    /** A dry run must not reveal that a bean already has an assigned value, and must not reach the callbacks of beans. */
+    Obstacles obstacles(
+            ConfigSnapshot before, ConfigDocument next, Set<String> keys, Set<String> assigned, boolean dryRun) {
+        Set<String> guessed = dryRun ? assigned : Set.of();
         List<String> active = policy.sources().profiles();
         if (!active.contains(next.profile())) {
             return new Obstacles(
@@ -56,11 +58,14 @@ record ChangeHints(BindingPolicy policy, LiveEnvironment live, boolean rebindsBe
         ConfigSnapshot after = with(before, next);
         try {
             PropertiesBinder.Result bound = policy.binder().bind(after);
+            List<String> restartRequired =
+                    new ArrayList<>(policy.binder().restartRequired(with(before, scrambled(next, guessed))));
+            outdatedBeans(bound, keys, guessed).forEach(restartRequired::add);
+            if (!dryRun) {
+                restartRequired.addAll(live.keptProperties(bound));
+            }
             return new Obstacles(
-                    Stream.concat(
-                                    policy.binder().restartRequired(with(before, scrambled(next, guessed))).stream(),
-                                    outdatedBeans(bound, keys, guessed))
-                            .toList(),
+                    restartRequired,
                     policy.sources().ignoredKeys(after).stream()
                             .filter(keys::contains)
                             .map(key -> "this node ignores '" + key + "', which is outside sync.config.prefixes")

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,35 +63,48 @@ final class FollowedBean {
     /** @throws InvalidConfigException if the factory method or a callback rejects the values */
     @SuppressWarnings("ReferenceEquality")
     Object objectFor(Result result) {
-        State last = state;
         if (result == origin) {
             return bean;
         }
+        State last = state;
+        State next = advance(last, result, reason -> warn(type.type(), reason));
+        if (next != last) {
+            state = next;
+        }
+        return next.shown();
+    }
+
+    /** Reports why the object would keep its values for a result, without applying that result. */
+    void check(Result result, Consumer<String> obstacle) {
+        advance(
+                state,
+                result,
+                reason -> obstacle.accept(
+                        type.prefix() + ": LiveProperties<" + type.type().getName() + ">, because " + reason));
+    }
+
+    private State advance(State last, Result result, Consumer<String> obstacle) {
         for (PropertiesType dependency : dependencies) {
             String name = dependency.beanName();
             if (!Objects.equals(origin.inputs().get(name), result.inputs().get(name))) {
-                return keep(last, "it depends on the properties '" + dependency.prefix() + "', which have changed");
+                obstacle.accept("it depends on the properties '" + dependency.prefix() + "', which have changed");
+                return last;
             }
         }
         try {
             Instance next = binder.instance(type, result);
             if (isUnchanged(last.bound(), next)) {
-                return last.shown();
+                return last;
             }
             Optional<String> lost = last.shown() == bean ? modifiedField(last.bound(), next) : Optional.empty();
-            if (lost.isPresent()) {
-                return keep(last, "other code has modified " + lost.get() + ", which a new instance would lose");
+            if (lost.isEmpty()) {
+                return new State(next.object(), next);
             }
-            state = new State(next.object(), next);
-            return next.object();
+            obstacle.accept("other code has modified " + lost.get() + ", which a new instance would lose");
         } catch (SharedStateException e) {
-            return keep(last, e.getMessage());
+            obstacle.accept(String.valueOf(e.getMessage()));
         }
-    }
-
-    private Object keep(State last, @Nullable String reason) {
-        warn(type.type(), reason);
-        return last.shown();
+        return last;
     }
 
     /** A factory method or a callback may also read the environment, so its result counts as well. */

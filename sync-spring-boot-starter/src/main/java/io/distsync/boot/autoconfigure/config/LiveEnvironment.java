@@ -11,6 +11,7 @@ import io.distsync.config.InvalidConfigException;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
 import io.distsync.internal.log.LogEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -134,6 +135,13 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     /** Returns whether a {@code LiveProperties} follows the bean. */
     boolean follows(PropertiesType type) {
         return followed.containsKey(type.beanName());
+    }
+
+    /** Describes the {@code LiveProperties} that would keep their values for a result. */
+    List<String> keptProperties(PropertiesBinder.Result result) {
+        List<String> kept = new ArrayList<>();
+        followed.values().forEach(bean -> bean.check(result, kept::add));
+        return kept;
     }
 
     /** Returns what the container has read for a bean, if that is known. */

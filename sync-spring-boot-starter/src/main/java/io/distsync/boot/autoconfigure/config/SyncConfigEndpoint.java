@@ -156,8 +156,7 @@ final class SyncConfigEndpoint {
         ConfigDocument next = applied.document();
         Set<String> keys = new HashSet<>(next.changedKeys(current));
         keys.addAll(change.assignedKeys());
-        ChangeHints.Obstacles obstacles =
-                hints.obstacles(before, next, keys, request.dryRun() ? change.assignedKeys() : Set.of());
+        ChangeHints.Obstacles obstacles = hints.obstacles(before, next, keys, change.assignedKeys(), request.dryRun());
         boolean takesEffect = obstacles.isEmpty()
                 && Collections.disjoint(keys, applied.overridden().keySet());
         Map<String, Object> body = new LinkedHashMap<>();

@@ -3,9 +3,14 @@ package io.distsync.boot.autoconfigure.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.LiveProperties;
+import io.distsync.config.ConfigDocument;
+import io.distsync.config.ConfigSnapshot;
 import jakarta.annotation.PostConstruct;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +93,28 @@ class FollowedBeanTest extends ConfigApplications {
         app.set("p.limit=2");
         assertThat(live(app)).isSameAs(app.bean(Account.class));
         assertThat(output).contains(NOT_LIVE);
+    }
+
+    @Test
+    void changeOfAKeptBeanRequiresARestart() {
+        App app = start(application(Plain.class, AccountClient.class, Decrypter.class), IMPORT);
+        ChangeHints hints = new ChangeHints(
+                BindingPolicy.of(
+                        List.of(),
+                        app.bean(ConfigImport.class).sources(),
+                        app.bean(StartupValidator.class).binder()),
+                app.bean(LiveEnvironment.class),
+                false);
+        ConfigSnapshot before = app.bean(LiveEnvironment.class).initial();
+        Set<String> keys = Set.of("p.limit");
+
+        app.set("p.limit=2");
+
+        ConfigDocument next = app.bean(LiveEnvironment.class).status().latest().document("default");
+        assertThat(hints.obstacles(before, next, keys, keys, false).restartRequired())
+                .singleElement()
+                .asString()
+                .contains("LiveProperties", "modified its field 'secret'");
     }
 
     @ParameterizedTest
