@@ -26,8 +26,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /**
@@ -110,9 +108,8 @@ class OperatorDocumentsTest {
                 .anyMatch(property -> name.matches("sync\\.shards\\.groups\\.[^.]+\\." + property));
     }
 
-    @ParameterizedTest
-    @FieldSource("RUNBOOK")
-    void documentedLogEventsExistAtTheStatedLevel(String document) {
+    @Test
+    void documentedLogEventsExistAtTheStatedLevel() {
         Set<String> constants =
                 LogStatement.all().stream().map(LogStatement::event).collect(Collectors.toSet());
         List<String> logged = DeclaredLogEvent.all().stream()
@@ -120,22 +117,21 @@ class OperatorDocumentsTest {
                 .map(event -> event.level() + " " + event.id())
                 .toList();
         List<String> documented = LOG_REFERENCE
-                .matcher(unwrap(Repository.read(document)))
+                .matcher(unwrap(runbook()))
                 .results()
                 .map(reference -> reference.group(1) + " " + reference.group(2))
                 .toList();
 
-        assertThat(documented).hasSizeGreaterThan(5).isSubsetOf(logged);
+        assertThat(documented).hasSizeGreaterThan(30).isSubsetOf(logged);
     }
 
-    @ParameterizedTest
-    @FieldSource("RUNBOOK")
-    void documentedExceptionsExist(String document) {
+    @Test
+    void documentedExceptionsExist() {
         Set<String> types = Repository.publishedSources().stream()
                 .map(source -> source.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
         types.addAll(Set.of("CallNotPermittedException", "IllegalArgumentException", "NullPointerException"));
-        assertThat(codeSpans(Repository.read(document)).stream().filter(code -> code.matches("\\w+Exception")))
+        assertThat(codeSpans(runbook()).stream().filter(code -> code.matches("\\w+Exception")))
                 .isNotEmpty()
                 .allMatch(types::contains);
     }
