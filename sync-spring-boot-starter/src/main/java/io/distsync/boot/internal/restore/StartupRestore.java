@@ -107,7 +107,8 @@ public final class StartupRestore {
                         .report(
                                 Disagreements.Kind.RESTORE,
                                 "",
-                                "The store was empty, and has returned to the backup " + file
+                                "The store has returned to the backup " + file
+                                        + ", so counters repeat the numbers that they have handed out since then"
                                         + ". If you did not intend a restore, the store has lost its data:"
                                         + " stop all nodes, and restore the newest backup. " + REMEDY);
             }
