@@ -380,10 +380,9 @@ CREATE OR REPLACE FUNCTION sync_is_frozen() RETURNS boolean LANGUAGE sql STABLE 
 $$;
 
 -- The advisory lock on all streams of a topic. A transaction shares it before it locks a stream.
-CREATE OR REPLACE FUNCTION sync_gate(p_topic text) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN hashtextextended(p_topic, 'sync_staged'::regclass::bigint);
-END $$;
+CREATE OR REPLACE FUNCTION sync_gate(p_topic text) RETURNS bigint LANGUAGE sql STABLE AS $$
+    SELECT hashtextextended(p_topic, 'sync_staged'::regclass::bigint)
+$$;
 
 -- Locks all streams for a joined transaction, and gives the nodes a second to move what has committed. If this transaction
 -- moved those rows, their readers would wait for its end.
@@ -519,9 +518,10 @@ DECLARE
     v_name  text := sync_gate(p_topic) || ' ' || encode(p_stream, 'hex');
     -- Each further lock on a stream would pass the rows of the earlier ones. A savepoint also restores the setting.
     v_held  boolean := p_held OR current_setting('distsync.last_stream', true) IS NOT DISTINCT FROM v_name;
+    v_now   bigint := sync_now();
     v_fence bytea;
 BEGIN
-    IF NOT v_held AND NOT sync_is_frozen() THEN
+    IF NOT v_held AND NOT sync_is_frozen() AND EXISTS (SELECT FROM sync_queue(p_topic, v_now)) THEN
         v_begun := sync_await_places(ARRAY[p_topic], ARRAY[p_turn]);
     END IF;
     PERFORM pg_advisory_xact_lock_shared(sync_gate(p_topic));
