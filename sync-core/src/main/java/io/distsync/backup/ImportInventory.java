@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 /** The kind {@code imports}: the backup files in a directory of this node, with their states, maps and counters. Thread-safe. */
 final class ImportInventory implements ResourceKind {
 
-    private static final String SUFFIX = ".backup";
     private static final String APPLICATION = "application";
 
     /** The id of the backup, and the epoch and revision of the topic. */
@@ -89,11 +88,11 @@ final class ImportInventory implements ResourceKind {
                 next(page, query));
     }
 
-    /** A request can name only a listed file, so it never reaches another path. */
+    /** A request can name only a listed file, so it never reaches another path. An unfinished backup is hidden. */
     private NavigableMap<String, Stamp> files() {
         NavigableMap<String, Stamp> files = new TreeMap<>();
         try (Stream<Path> paths = Files.notExists(directory) ? Stream.empty() : Files.list(directory)) {
-            for (Path path : paths.filter(each -> each.toString().endsWith(SUFFIX) && Files.isRegularFile(each))
+            for (Path path : paths.filter(each -> !each.toFile().getName().startsWith(".") && Files.isRegularFile(each))
                     .toList()) {
                 files.put(path.toFile().getName(), new Stamp(path, Files.size(path), Files.getLastModifiedTime(path)));
             }

@@ -320,7 +320,7 @@ public final class SyncBackups {
      * Returns the kind {@code imports}, whose actions bring a state, a map or a counter from a backup into the running store. They use
      * ordinary checked commits, which never lower a whole number or a fence. Finding a resource and each action read the whole file.
      *
-     * @param directory contains the files, whose names end with {@code .backup}
+     * @param directory contains the backup files
      * @param definitions returns the definition of a topic, if this node knows it. An import refuses values of another type
      * @since 0.3.0
      */

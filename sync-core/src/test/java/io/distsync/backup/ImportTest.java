@@ -177,4 +177,13 @@ class ImportTest extends BackupTestBase {
 
         assertThat(values("state")).containsExactly("=1");
     }
+
+    @Test
+    void filesOfAnyNameAreListed() throws IOException {
+        backups(source).backUp(file.resolveSibling("monday"));
+
+        assertThat(imports(target).list(ResourceQuery.defaults()).resources())
+                .extracting(Resource::id)
+                .containsExactly("monday");
+    }
 }

@@ -80,6 +80,6 @@ public record Loss(Instant detected, String node, String evidence, boolean ackno
     /** States the loss, its effect and the remedy. */
     public String problem() {
         return "The store has lost data: " + evidence + " (detected at " + detected + "). Keep the earlier backups."
-                + " New backups are refused until an operator acknowledges the loss, under 'losses' in the console or the endpoint syncadmin.";
+                + " Even after a restore, new backups are refused until an operator acknowledges the loss, under 'losses' in the console or the endpoint syncadmin.";
     }
 }

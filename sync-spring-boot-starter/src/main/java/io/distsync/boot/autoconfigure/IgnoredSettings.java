@@ -61,7 +61,8 @@ final class IgnoredSettings {
 
     /** The settings that the starter reads from the environment, without a properties bean. */
     private static final String UNBOUND = "lock.shedlock.enabled lock.integration.enabled registry.discovery.enabled"
-            + " registry.loadbalancer.enabled registry.register registry.id restore.application";
+            + " registry.loadbalancer.enabled registry.register registry.id restore.application"
+            + " restore.directory restore.replace-bookkeeping";
 
     private static final String BACKEND = "prefix max-payload-size lease";
     private static final String SERVICE =
@@ -156,7 +157,8 @@ final class IgnoredSettings {
                 new Rule((isUnused("prefix") || (isStarter && !isModeSet)) && !hasCacheRedis, "prefix", otherMode),
                 new Rule(
                         !StringUtils.hasText(context.getEnvironment().getProperty("sync.restore.file")),
-                        "restore",
+                        "restore.minimum-epoch restore.lease-wait restore.timeout restore.application"
+                                + " restore.replace-bookkeeping",
                         "sync.restore.file is not set"),
                 new Rule(!imports, "config", "spring.config.import has no sync: location"),
                 new Rule(

@@ -363,7 +363,13 @@ class StartupRestoreTest {
         assertThatThrownBy(() -> start(restore(), name)).hasMessageContaining("sync.restore.application=billing");
         assertThat(SyncBackups.of(store.backend()).restoreState()).isEqualTo(RestoreState.NONE);
 
-        start(restore(), name, "--sync.restore.application=billing").close();
+        start(
+                        restore(),
+                        name,
+                        "--sync.restore.application=billing",
+                        "--sync.restore.directory=backups",
+                        "--sync.restore.replace-bookkeeping=true")
+                .close();
         assertThat(output)
                 .containsPattern("on store 'staging'.*The restore continues")
                 .containsSubsequence("The restore continues", "Restoring backup")
