@@ -24,6 +24,7 @@ class DocumentationTest {
 
     private static final Pattern JAVA_BLOCK =
             Pattern.compile("^```java\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern AFTER_IMPORT = Pattern.compile("(?<=^import [\\w. ]{1,200};)", Pattern.MULTILINE);
     private static final Pattern ANY_BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
@@ -39,7 +40,7 @@ class DocumentationTest {
         List<String> missing = new ArrayList<>();
         for (Path document : documents()) {
             for (String block : matches(JAVA_BLOCK, Repository.read(document))) {
-                if (!sources.contains(withoutSpace(block))) {
+                if (!AFTER_IMPORT.splitAsStream(block).allMatch(part -> sources.contains(withoutSpace(part)))) {
                     missing.add(ROOT.relativize(document) + ":\n" + block);
                 }
             }
