@@ -225,7 +225,7 @@ class JobWorkTest {
         });
 
         assertThat(outcomes(context)).containsExactly(JobOutcome.FAILED);
-        await().untilAsserted(() -> assertThat(output).containsOnlyOnce("IOException: the cause"));
+        await().untilAsserted(() -> assertThat(output).containsOnlyOnce("Caused by: java.io.IOException: the cause"));
     }
 
     @ParameterizedTest
