@@ -28,8 +28,9 @@ import java.util.function.UnaryOperator;
  * change receives the same revision.
  *
  * <p><b>Locks.</b> {@link #stage} locks one stream, and any other write its whole topic or event store,
- * until the transaction ends. Other writers wait, and readers do
- * not. A read locks nothing, unless it must expire an overdue entry. Write rows first and topics last, and {@link #lock} several topics together.
+ * until the transaction ends. Other writers wait. A reader waits only for staged events that cannot enter a locked event store.
+ * A read locks nothing, unless it must expire an overdue entry or includes events that this transaction has staged.
+ * Write rows first and topics last, and {@link #lock} several topics together.
  *
  * <p><b>Failures.</b> Each call is atomic, and nothing is retried. A refusal, such as a stale token, a wrong version or an
  * exception from an update function, writes nothing and leaves the transaction usable. After a failure of the database, such
