@@ -124,8 +124,13 @@ class RedisReleaseTest extends ReleaseConformance {
                 assertThat(details.entries()).isEqualTo(contents.entries().size());
                 assertThat(details.oldest().link())
                         .isEqualTo(contents.log().get(0).previousLink());
-                assertThat(details.options().retention().changes())
-                        .isGreaterThanOrEqualTo(contents.log().size());
+                // The retention is stored once this release has written the topic, and is estimated until then.
+                assertThat(details.options().retention())
+                        .satisfiesAnyOf(
+                                stored -> assertThat(stored)
+                                        .isEqualTo(topic.options().retention()),
+                                estimated -> assertThat(estimated.changes())
+                                        .isGreaterThanOrEqualTo(contents.log().size()));
                 assertThat(details.options().withRetention(topic.options().retention()))
                         .isEqualTo(topic.options());
             }
