@@ -40,6 +40,7 @@ final class GenerationWriter<E> {
     private final FencingToken token;
     private final boolean needsAllEvents;
     private final boolean wasHalted;
+    private final @Nullable Version reportedFailure;
     private final List<Version> skips;
     private final Consumer<Progress> store;
     private final Deque<List<StoredEvent>> batches = new ArrayDeque<>();
@@ -70,6 +71,7 @@ final class GenerationWriter<E> {
         this.checkpoint = definition.model().open(token, reported.generation());
         this.cursor = cursorAtCheckpoint();
         this.suspect = reported.failed();
+        this.reportedFailure = suspect == null ? null : suspect.position();
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
                 .withoutParked(event -> event.position().revision() == retried);
@@ -102,11 +104,16 @@ final class GenerationWriter<E> {
         return progress;
     }
 
-    /** Returns the progress with the event that is being retried, if there is one. */
+    /**
+     * Returns the progress with the event that is being retried, if there is one. Attempts without a delay count only
+     * for an event that was already reported as failed, because an operator may be about to skip it.
+     */
     Optional<Progress> retrying() {
-        return progress.halted() || attempts.delay().isZero()
-                ? Optional.empty()
-                : Optional.of(progress.failingAt(suspect));
+        boolean failsAgain =
+                attempts.failures() > 0 && suspect != null && suspect.position().equals(reportedFailure);
+        return !progress.halted() && (failsAgain || !attempts.delay().isZero())
+                ? Optional.of(progress.failingAt(suspect))
+                : Optional.empty();
     }
 
     /** Returns whether readers lose nothing if this generation replaces the other. */

@@ -56,6 +56,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final StallClock rebuildClock = new StallClock();
     private volatile ProjectionRecord followed = ProjectionRecord.INITIAL;
     private volatile boolean following;
+    private volatile @Nullable List<?> takenInstructions;
     private volatile @Nullable Report localReport;
     private volatile @Nullable Role role;
     private volatile Runnable onRoleChanged = () -> {};
@@ -85,8 +86,13 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     @Override
     public void onSnapshot(List<MapEntry<ProjectionRecord>> entries, Version head) {
-        commandsChanged.set(true);
-        onRecord(entries.isEmpty() ? ProjectionRecord.INITIAL : entries.get(0).value());
+        ProjectionRecord record =
+                entries.isEmpty() ? ProjectionRecord.INITIAL : entries.get(0).value();
+        // A later snapshot may follow a loss of the record. The first one may only repeat what the projector has read.
+        if (following || !record.instructions().equals(takenInstructions)) {
+            commandsChanged.set(true);
+        }
+        onRecord(record);
         following = true;
         measureStall();
     }
@@ -181,9 +187,13 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     /** Creates the record if necessary, excludes the reports of earlier owners, and returns the stored record. */
     ProjectionRecord takeOver(FencingToken token) {
-        if (definition.model().isShared()) {
-            return takeOverShared(token);
-        }
+        takenInstructions = null;
+        ProjectionRecord record = definition.model().isShared() ? takeOverShared(token) : takeOverInMemory();
+        takenInstructions = record.instructions();
+        return record;
+    }
+
+    private ProjectionRecord takeOverInMemory() {
         records.compareAndSet(definition.key(), Version.ABSENT, ProjectionRecord.INITIAL);
         ProjectionRecord stored =
                 records.get(definition.key()).map(Versioned::value).orElse(ProjectionRecord.INITIAL);

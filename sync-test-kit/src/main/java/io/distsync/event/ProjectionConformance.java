@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,29 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         assertThat(running.sumAt(end)).isEqualTo(POISON + 15);
         assertThat(running.when(State.RUNNING).active().skipped()).isEqualTo(1);
         assertThatIllegalStateException().isThrownBy(running.projection()::skip);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V6: the status names a failed event during every further attempt, so a skip always finds it")
+    void showsFailedEventDuringFurtherAttempts(Kind kind) {
+        Node node = new Node();
+        node.book("a", POISON);
+        CompletableFuture<Projection> halted = new CompletableFuture<>();
+        List<Boolean> named = new CopyOnWriteArrayList<>();
+        Running running = start(node, kind, FailurePolicy.STOP, event -> {
+            if (halted.isDone()) {
+                named.add(halted.join().status().active().failed() != null);
+            }
+            throw new ArithmeticException("poison");
+        });
+        running.when(State.FAILED);
+        halted.complete(running.projection());
+
+        running.projection().resume();
+
+        eventually().until(() -> named.size() >= 2);
+        assertThat(named).containsOnly(true);
     }
 
     @ParameterizedTest
