@@ -19,6 +19,8 @@ public final class RedisFleets {
     /** Returns the comparisons of Redis mode in the order of the table. */
     public static List<Comparison> all(Mode mode) {
         return List.of(
+                mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(Workload.topics(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
                 mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
                 mode.compare(Workload.state(), 100, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
                 mode.compare(
@@ -40,6 +42,18 @@ public final class RedisFleets {
     /** Returns the comparisons of Kafka mode. Only the connections to Redis pass the proxy. */
     public static List<Comparison> withKafka(Mode mode) {
         return List.of(
+                mode.compare(
+                        Workload.singleThread(),
+                        1,
+                        KafkaStore::service,
+                        "GET, script and send",
+                        KafkaStore::scriptWithoutWaiting),
+                mode.compare(
+                        Workload.topics(),
+                        1,
+                        fleet -> KafkaStore.service(fleet, Workload.TOPICS),
+                        "GET, script and send",
+                        KafkaStore::scriptWithoutWaiting),
                 mode.compare(Workload.quiet(), 3, KafkaStore::service, "script and send", KafkaStore::script),
                 mode.compare(Workload.state(), 30, KafkaStore::service, "script and send", KafkaStore::script),
                 mode.compare(

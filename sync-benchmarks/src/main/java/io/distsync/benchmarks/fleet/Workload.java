@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  */
 public record Workload<T>(String name, String title, Metric metric, BiFunction<Fleet, T, Trial> setUp) {
 
+    /** The number of states that {@link #topics} updates. */
+    static final int TOPICS = 64;
+
     private static final Duration HOLD = Duration.ofMillis(2);
 
     /** The threads of one node update a state without a pause. The other nodes are further away and update it rarely. */
@@ -53,6 +56,21 @@ public record Workload<T>(String name, String title, Metric metric, BiFunction<F
     /** One thread of each node increments one state. */
     public static Workload<Store> state() {
         return updates("state", "One state", 1);
+    }
+
+    /** The workload of {@link #state}, for a single node. */
+    public static Workload<Store> singleThread() {
+        return updates("single-thread", "One thread", 1);
+    }
+
+    /** Each of 64 threads increments a state of its own. The threads are spread over the nodes. */
+    public static Workload<Store> topics() {
+        return new Workload<>(
+                "topics",
+                TOPICS + " topics",
+                Metric.RATE,
+                (fleet, store) ->
+                        StateWorkloads.separateUpdates(fleet.each(store::connect), TOPICS, fleet.meter()::observe));
     }
 
     /** Fifty threads of each node increment one counter. */

@@ -57,11 +57,12 @@ record Pool(DataSource dataSource) {
         }
     }
 
-    /** Runs a statement on the connection. */
-    static void execute(Connection connection, String sql, String... parameters) throws SQLException {
+    /** Runs a statement on the connection. Returns the number of changed rows, or -1 for a query. */
+    static int execute(Connection connection, String sql, String... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, parameters);
             statement.execute();
+            return statement.getUpdateCount();
         }
     }
 

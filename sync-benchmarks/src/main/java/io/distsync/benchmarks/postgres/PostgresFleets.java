@@ -32,9 +32,12 @@ public final class PostgresFleets {
         Function<Fleet, Supplier<SyncService>> services = nodes(Database::service);
         Function<Fleet, Store> states = services.andThen(ServiceStore::new);
         Function<Fleet, Store> rows = store(LockedRow::store);
+        Function<Fleet, Store> optimistic = store(OptimisticRow::store);
         Function<Fleet, Store> notifying = store(NotifyingRow::store);
         Function<Fleet, Supplier<Function<String, SharedLock>>> locks = nodes(database -> lock(database)::withName);
         return List.of(
+                mode.compare(Workload.singleThread(), 1, states, "SELECT and UPDATE", optimistic),
+                mode.compare(Workload.topics(), 1, states, "SELECT and UPDATE", optimistic),
                 mode.compare(Workload.quiet(), 3, states, "FOR UPDATE", rows),
                 mode.compare(
                         Workload.quiet("joined", "Beside transactions", 2),

@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -37,16 +38,18 @@ public final class KafkaStore {
 
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** The topics of the workloads. Each has a Kafka topic of its own, which the verification reads. */
-    private static final Set<String> TOPICS = Stream.concat(
-                    Stream.of(StateWorkloads.TOPIC), IntStream.range(0, 8).mapToObj(StateWorkloads::topic))
-            .collect(Collectors.toSet());
+    private static final int DEFAULT_TOPICS = 8;
 
     private KafkaStore() {}
 
     /** Runs distsync in Kafka mode. An update returns before the broker acknowledges its record. */
     public static Store service(Fixture fixture) {
-        Store store = new ServiceStore(services(fixture));
+        return service(fixture, DEFAULT_TOPICS);
+    }
+
+    /** Runs distsync in Kafka mode for a workload with the given number of topics. */
+    public static Store service(Fixture fixture, int topics) {
+        Store store = new ServiceStore(services(fixture, topics));
         String broker = broker(fixture);
         return () -> {
             Store.Node node = store.connect();
@@ -59,12 +62,21 @@ public final class KafkaStore {
 
     /** Starts the servers, and returns a service in Kafka mode for each new node. */
     public static Supplier<SyncService> services(Fixture fixture) {
+        return services(fixture, DEFAULT_TOPICS);
+    }
+
+    /** Each topic has a Kafka topic of its own, which the verification reads. */
+    private static Supplier<SyncService> services(Fixture fixture, int topics) {
+        Set<String> names = Stream.concat(
+                        Stream.of(StateWorkloads.TOPIC),
+                        IntStream.range(0, topics).mapToObj(StateWorkloads::topic))
+                .collect(Collectors.toSet());
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
         return () -> {
             KafkaSyncBackend backend =
                     fixture.own(KafkaSyncBackend.builder(fixture.builder(redis), Map.of("bootstrap.servers", broker))
-                            .topics(TOPICS)
+                            .topics(names)
                             .build());
             Checks.require(
                     "the Kafka topics are usable", Checks.unchecked(() -> backend.awaitTopics(Checks.TIMEOUT) == null));
@@ -74,11 +86,20 @@ public final class KafkaStore {
 
     /** Runs a compare-and-set script and then {@code send().get()}. Concurrent updates may reach Kafka out of order. */
     public static Store script(Fixture fixture) {
+        return script(fixture, 0, sent -> Checks.unchecked(sent::get));
+    }
+
+    /** Does not wait for the broker, so an update takes only its two round trips to Redis. The producer has Kafka's default linger time. */
+    public static Store scriptWithoutWaiting(Fixture fixture) {
+        return script(fixture, 5, sent -> {});
+    }
+
+    private static Store script(Fixture fixture, int lingerMillis, Consumer<Future<?>> afterSend) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
         return () -> {
             Producer<String, String> producer = fixture.own(new KafkaProducer<>(
-                    Map.of("bootstrap.servers", broker, "linger.ms", 0),
+                    Map.of("bootstrap.servers", broker, "linger.ms", lingerMillis),
                     new StringSerializer(),
                     new StringSerializer()));
             RedisCommands<String, String> commands =
@@ -88,7 +109,7 @@ public final class KafkaStore {
                 SharedState state = ScriptStore.broadcasting(
                         commands,
                         topic,
-                        json -> Checks.unchecked(producer.send(new ProducerRecord<>(topic, topic, json))::get));
+                        json -> afterSend.accept(producer.send(new ProducerRecord<>(topic, topic, json))));
                 return new Broadcast(
                         state, listeners -> follow(fixture, consumer(broker, topic), listeners), broker, topic);
             };

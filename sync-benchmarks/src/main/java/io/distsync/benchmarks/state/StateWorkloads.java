@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,12 +36,17 @@ public final class StateWorkloads {
 
     /** Each thread of one node increments a state of its own. */
     public static Trial separateUpdates(Store store, int topics) {
-        Store.Node node = store.connect();
+        return separateUpdates(List.of(store.connect()), topics, UnaryOperator.identity());
+    }
+
+    /** Spreads the threads over the nodes. The observer wraps the operation of each thread. */
+    public static Trial separateUpdates(List<Store.Node> nodes, int topics, UnaryOperator<Runnable> observer) {
         List<CountedState> states = IntStream.range(0, topics)
-                .mapToObj(topic -> new CountedState(node.state(topic(topic)), new AtomicLong()))
+                .mapToObj(topic ->
+                        new CountedState(nodes.get(topic % nodes.size()).state(topic(topic)), new AtomicLong()))
                 .toList();
         return Trial.ofRate(
-                states.stream().<Runnable>map(state -> state::increment).toList(),
+                states.stream().map(state -> observer.apply(state::increment)).toList(),
                 updates -> states.forEach(CountedState::verify));
     }
 
