@@ -120,6 +120,22 @@ groups:
         annotations:
           summary: "{{ $value }} commits were dropped from the outbox, so consumers of Kafka miss them"
           runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
+      - alert: SyncPostgresSnapshotOld
+        expr: max by (application) (sync_jdbc_snapshot_age) > 100000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A long transaction slows down the commits of {{ $labels.application }}"
+          runbook: docs/operations/runbook-stores.md#postgresql-keeps-an-old-snapshot
+      - alert: SyncPostgresConnectionsLow
+        expr: min by (application) (sync_jdbc_free_connections) < 3
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "PostgreSQL has no room for another node of {{ $labels.application }}"
+          runbook: docs/operations/runbook-stores.md#postgresql-has-too-many-connections
       - alert: SyncLocksLost
         expr: >-
           sum by (application) (increase(sync_locks_lost_total{reason!="maximum_hold"}[15m]))

@@ -9,6 +9,7 @@ import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
+import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -88,7 +89,7 @@ class DashboardTest {
         assertThat(linked).isEqualTo(documented).isNotEmpty();
     }
 
-    /** Compares the queries with the metrics of nodes in Kafka and Raft mode, which together expose every meter. */
+    /** Compares the queries with the metrics of nodes in Kafka, Raft and PostgreSQL mode, which together expose every meter. */
     @Nested
     @ServerTest
     @FullBuildTest
@@ -101,7 +102,10 @@ class DashboardTest {
 
         @BeforeAll
         static void scrape(@TempDir Path directory) {
-            String raftMetrics = scrapeRaftNode(directory);
+            String raftMetrics = scrapeNode("--sync.mode=raft", "--sync.raft.directory=" + directory);
+            PostgresServer postgres = PostgresServer.shared();
+            String jdbcMetrics = scrapeNode(
+                    "--sync.mode=jdbc", "--spring.datasource.url=" + postgres.url(postgres.createDatabase()));
             try (RedisServer redis = RedisServer.start(Durability.NONE);
                     KafkaBroker kafka = EmbeddedKafka.launch();
                     ConfigurableApplicationContext context = start(redis, kafka)) {
@@ -115,7 +119,7 @@ class DashboardTest {
                         .close();
                 await().atMost(TIMEOUT)
                         .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader_changes_total{"));
-                String text = api.get("/actuator/prometheus").text() + raftMetrics;
+                String text = api.get("/actuator/prometheus").text() + raftMetrics + jdbcMetrics;
                 families = FAMILY.matcher(text)
                         .results()
                         .map(found -> found.group(1))
@@ -238,13 +242,9 @@ class DashboardTest {
                 .toList();
     }
 
-    private static String scrapeRaftNode(Path directory) {
+    private static String scrapeNode(String mode, String store) {
         try (ConfigurableApplicationContext context = SpringApplication.run(
-                SampleApplication.class,
-                "--server.port=0",
-                "--spring.main.banner-mode=off",
-                "--sync.mode=raft",
-                "--sync.raft.directory=" + directory)) {
+                SampleApplication.class, "--server.port=0", "--spring.main.banner-mode=off", mode, store)) {
             return api(context).get("/actuator/prometheus").text();
         }
     }

@@ -282,15 +282,20 @@ final class Monitor {
         }
     }
 
-    private void measureRoom(Link link) throws SQLException {
+    private Dialect.Room measureRoom(Link link) throws SQLException {
         boolean ownsSession = listening;
-        workers.pool().setRoom(link.run((dialect, current) -> dialect.measureRoom(current, ownsSession)));
+        Dialect.Room room = link.run((dialect, current) -> dialect.measureRoom(current, ownsSession));
+        workers.pool().setRoom(room);
+        return room;
     }
 
     private void describe(Link link) throws SQLException {
-        measureRoom(link);
+        Dialect.Room room = measureRoom(link);
         Map<String, String> facts = new HashMap<>(link.run(Dialect::describe));
         facts.put("feed", listening ? "notifications" : "polling");
+        if (!room.equals(Dialect.Room.UNLIMITED)) {
+            facts.put("freeConnections", Integer.toString(room.free()));
+        }
         details = Map.copyOf(facts);
     }
 

@@ -225,6 +225,9 @@ class JdbcApplicationTest {
         assertThat(first.getBean(MeterRegistry.class).getMeters())
                 .anyMatch(meter -> meter.getId().getName().startsWith("sync.")
                         && "visits".equals(meter.getId().getTag("topic")));
+        MeterRegistry meters = first.getBean(MeterRegistry.class);
+        assertThat(meters.get("sync.jdbc.snapshot.age").gauge().value()).isBetween(0.0, 1e6);
+        assertThat(meters.get("sync.jdbc.free.connections").gauge().value()).isBetween(1.0, 1e4);
     }
 
     @Test

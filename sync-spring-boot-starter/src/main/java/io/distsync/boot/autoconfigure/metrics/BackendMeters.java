@@ -30,8 +30,14 @@ final class BackendMeters implements MeterBinder {
                 .millis(this, BackendMeters::unreachableMillis)
                 .register(registry);
         SyncMeter.BACKEND_DATA_LOST.gauge(this, BackendMeters::dataLost).register(registry);
-        if (service.status().backend().broadcast() != null) {
+        BackendInfo backend = service.status().backend();
+        if (backend.broadcast() != null) {
             bindBroadcast(registry);
+        }
+        if (backend.name().equals(JdbcMeter.BACKEND)) {
+            for (JdbcMeter meter : JdbcMeter.values()) {
+                meter.gauge(service, it -> meter.read(it.status().backend())).register(registry);
+            }
         }
     }
 
