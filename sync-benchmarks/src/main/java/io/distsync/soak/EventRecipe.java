@@ -45,10 +45,13 @@ final class EventRecipe implements Recipe {
     /** Shorter than an idle phase, and much longer than a command and its repetition. */
     private static final Duration IDEMPOTENCY_WINDOW = Duration.ofSeconds(40);
 
-    record Counted(long number) {}
+    record Counted(long number) {
 
-    private static final EventTypes<Counted> TYPES =
-            EventTypes.of(Counted.class).with("counted", Counted.class);
+        /** The event of a transaction that rolls back. Its number is wrong at every position. */
+        static final Counted ROLLED_BACK = new Counted(-1);
+    }
+
+    static final EventTypes<Counted> TYPES = EventTypes.of(Counted.class).with("counted", Counted.class);
 
     private final RunContext context;
     private final Node node;
@@ -98,7 +101,7 @@ final class EventRecipe implements Recipe {
     @Override
     public List<Action> actions(Random random, DeferredCloser closer) {
         return List.of(
-                new Action(3, () -> stage(stream(random.nextInt(STREAMS)), random.nextInt(4) == 0)),
+                new Action(5, () -> stage(stream(random.nextInt(STREAMS)), random.nextInt(3) == 0)),
                 new Action(14, () -> handle(stream(random.nextInt(STREAMS)), random.nextInt(4) == 0)),
                 new Action(1, () -> context.act("subscription to events", () -> subscribe(closer))));
     }
@@ -132,13 +135,18 @@ final class EventRecipe implements Recipe {
                 connection.setNetworkTimeout(
                         Runnable::run, (int) node.service().timeout().toMillis());
                 connection.setAutoCommit(false);
-                return JdbcTransactions.of(node.service(), backend).execute(connection, tx -> {
+                JdbcTransactions.of(node.service(), backend).execute(connection, tx -> {
                     long version = tx.version(store, stream);
-                    for (int calls = rollsBack ? 2 : 1; calls > 0; calls--) {
-                        tx.stage(store, stream, Expected.version(version), List.of(new Counted(version + 1)));
+                    List<Counted> events = List.of(rollsBack ? Counted.ROLLED_BACK : new Counted(version + 1));
+                    tx.stage(store, stream, Expected.version(version), events);
+                    if (rollsBack) {
+                        context.observations().add(Coverage.ROLLED_BACK);
+                        tx.stage(store, stream, Expected.version(version), events);
                     }
-                    return true;
+                    return version;
                 });
+                context.observations().add(Coverage.STAGED);
+                return true;
             } catch (WrongVersionException e) {
                 return false;
             } catch (SQLException e) {

@@ -38,6 +38,9 @@ final class Names {
 
     static final Topic<Count> CONFLATED = counting("soak:conflated").withConflation();
 
+    /** The mutable state, for which all workers contend in bursts. */
+    static final Topic<Basket> BASKET = Topic.of("soak:basket", Basket.class).withInitial(Basket::new);
+
     static final Topic<Long> BALANCES = Topic.of("soak:accounts", Long.class).withInitial(() -> 0L);
     static final Topic<Long> ENTRIES = Topic.of("soak:entries", Long.class).withInitial(() -> 0L);
     static final Topic<Long> OFFSETS = Topic.of("soak:offsets", Long.class).withInitial(() -> 0L);

@@ -16,9 +16,6 @@ import io.distsync.counter.SyncCounters;
 import io.distsync.election.Candidacy;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.ElectionView;
-import io.distsync.election.LeaderTerm;
-import io.distsync.election.LeadershipListener;
-import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
 import io.distsync.error.SyncException;
 import io.distsync.lock.LockOptions;
@@ -29,7 +26,6 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
-import io.distsync.soak.Holders.Holder;
 import io.distsync.soak.Names.Count;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,6 +82,7 @@ final class Node implements AutoCloseable {
     private final ShardRecipe shards;
     private final JobRecipe jobs;
     private final EventRecipe events;
+    private final BasketRecipe basket;
     private final List<Recipe> recipes;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean leaving;
@@ -102,7 +99,7 @@ final class Node implements AutoCloseable {
         random = new Random(seed);
         this.first = first;
         this.backend = backend;
-        service = SyncService.builder(backend)
+        service = SyncService.builder(new CountedTurns(backend, context.observations()))
                 .name(name)
                 .timeout(Duration.ofSeconds(3))
                 .shutdownGrace(GRACE)
@@ -142,7 +139,9 @@ final class Node implements AutoCloseable {
         shards = new ShardRecipe(context, this);
         jobs = new JobRecipe(context, this, shards.group());
         events = new EventRecipe(context, this, elections, database);
-        recipes = List.of(jobs, shards, events, new CacheRecipe(context, this), new ConfigRecipe(context, this));
+        basket = new BasketRecipe(context, this);
+        recipes =
+                List.of(jobs, shards, events, basket, new CacheRecipe(context, this), new ConfigRecipe(context, this));
     }
 
     /** Subscribes to the hot state, the conflated state and a random subset of the other states. */
@@ -292,6 +291,10 @@ final class Node implements AutoCloseable {
         return events;
     }
 
+    BasketRecipe basket() {
+        return basket;
+    }
+
     SyncService service() {
         return service;
     }
@@ -364,31 +367,5 @@ final class Node implements AutoCloseable {
     @Override
     public String toString() {
         return name;
-    }
-
-    /** Records a candidate's terms, so that overlapping leaders are detected. */
-    private static final class TermRecorder implements LeadershipListener {
-
-        private final RunContext context;
-        private final Holders terms;
-        private @Nullable Holder term;
-
-        TermRecorder(RunContext context, String election) {
-            this.context = context;
-            this.terms = context.holders("election " + election, 1);
-        }
-
-        @Override
-        public void elected(LeaderTerm elected) {
-            context.observations().add("terms");
-            term = context.enter(terms, new Holder(elected::isValid, false, 1), elected.token());
-        }
-
-        @Override
-        public void revoked(LeaderTerm over, RevocationReason reason) {
-            if (term != null) {
-                terms.leave(term);
-            }
-        }
     }
 }

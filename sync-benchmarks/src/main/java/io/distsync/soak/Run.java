@@ -110,6 +110,7 @@ final class Run {
         } finally {
             tasks.forEach(PeriodicTask::stop);
             tasks.forEach(PeriodicTask::close); // waits until the current fault is repaired
+            awaitCoverage();
             nodes.stopWork();
         }
         log.info("Idle after {} operations", context.operations().total());
@@ -119,6 +120,13 @@ final class Run {
             samples.add(sampler.whileIdle());
         }
         return samples;
+    }
+
+    /** Continues the load if the faults of a short run have left it too little time. */
+    private void awaitCoverage() {
+        Supplier<List<String>> missing = () -> Coverage.missing(plan.mode(), context.observations());
+        context.eventually(
+                "the load causes " + missing.get(), () -> missing.get().isEmpty());
     }
 
     /** Waits for the closed nodes to free their resources, and returns any that remain. */

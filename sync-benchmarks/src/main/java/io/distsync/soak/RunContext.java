@@ -43,6 +43,7 @@ final class RunContext {
     private final AtomicLongArray table = new AtomicLongArray(CacheRecipe.ROWS);
     private final Progress dueTimes = new Progress(violations, "The job", false);
     private final Progress handledEvents = new Progress(violations, "The handler of", true);
+    private final BasketVerifier baskets = new BasketVerifier(violations);
 
     RunContext(Plan plan, Store store) {
         this.plan = plan;
@@ -81,6 +82,10 @@ final class RunContext {
     /** Returns the versions of the rows behind the cache. */
     AtomicLongArray table() {
         return table;
+    }
+
+    BasketVerifier baskets() {
+        return baskets;
     }
 
     Progress dueTimes() {

@@ -12,7 +12,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Runs random actions on a node at a limited rate and keeps recently opened resources open. */
+/**
+ * Runs random actions on a node at a limited rate and keeps recently opened resources open. During a burst, the
+ * workers of all nodes update one state without a pause instead.
+ */
 final class Worker implements Runnable, DeferredCloser {
 
     /*
@@ -20,6 +23,8 @@ final class Worker implements Runnable, DeferredCloser {
      */
 
     private static final int MAX_OPEN_RESOURCES = 6;
+    private static final Duration BURST = Duration.ofMillis(500);
+    private static final Duration BURST_PERIOD = Duration.ofSeconds(5);
 
     /** An action and its relative frequency. */
     record Action(int weight, RunContext.Step step) {}
@@ -27,6 +32,7 @@ final class Worker implements Runnable, DeferredCloser {
     private final RunContext context;
     private final String name;
     private final Random random;
+    private final BasketRecipe basket;
     private final List<Action> actions = new ArrayList<>();
     private final int weights;
     private final Deque<Opened> openResources = new ArrayDeque<>();
@@ -38,6 +44,7 @@ final class Worker implements Runnable, DeferredCloser {
         this.context = context;
         this.name = name;
         this.random = random;
+        basket = node.basket();
         actions.addAll(new StateWorkload(context, node, random, this).actions());
         actions.addAll(new MapWorkload(context, node, random, this).actions());
         actions.addAll(new CoordinationWorkload(context, node, random, this).actions());
@@ -79,9 +86,13 @@ final class Worker implements Runnable, DeferredCloser {
     @Override
     public void run() {
         try {
-            while (!stopped.await(pause(), TimeUnit.MICROSECONDS)) {
+            while (!stopped.await(isBurst() ? 0 : pause(), TimeUnit.MICROSECONDS)) {
                 busySince = System.nanoTime();
-                choose().step().run();
+                if (isBurst()) {
+                    basket.update("contended update in place", random);
+                } else {
+                    choose().step().run();
+                }
                 if (openResources.size() > MAX_OPEN_RESOURCES) {
                     closeOldest();
                 }
@@ -94,6 +105,11 @@ final class Worker implements Runnable, DeferredCloser {
                 closeOldest();
             }
         }
+    }
+
+    /** All workers read the same clock, so their bursts coincide. */
+    private static boolean isBurst() {
+        return Math.floorMod(System.nanoTime(), BURST_PERIOD.toNanos()) < BURST.toNanos();
     }
 
     /** Returns a pause in microseconds, with jitter so that workers do not run in lockstep. */

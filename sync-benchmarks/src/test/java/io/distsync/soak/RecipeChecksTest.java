@@ -6,6 +6,8 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.SyncConfig;
+import io.distsync.event.EventStore;
+import io.distsync.event.Expected;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
@@ -56,6 +58,27 @@ class RecipeChecksTest {
 
         assertThat(context.violations().await(RunContext.TIMEOUT.toMillis())).isTrue();
         assertThat(violations()).singleElement().asString().startsWith("a received");
+    }
+
+    @Test
+    void detectsUpdateOfTheBasketThatNoWorkerMade() {
+        node.basket().checkUnderLoad();
+        assertThat(violations()).isEmpty();
+
+        node.service().optimisticUpdate(Names.BASKET, basket -> basket.add("foreign"));
+        node.basket().checkUnderLoad();
+
+        assertThat(violations()).singleElement().asString().startsWith("soak:basket is 1 in the store");
+    }
+
+    @Test
+    void detectsEventOfATransactionThatRolledBack() throws InterruptedException {
+        try (var store = EventStore.open(node.service(), Names.EVENTS, EventRecipe.TYPES)) {
+            store.append("stream-0", Expected.version(0), List.of(EventRecipe.Counted.ROLLED_BACK));
+        }
+
+        assertThat(context.violations().await(RunContext.TIMEOUT.toMillis())).isTrue();
+        assertThat(violations()).first().asString().startsWith("The projection received");
     }
 
     @Test

@@ -36,7 +36,13 @@ class SoakTest {
         assertThat(outcome.operations().total(EventCounts.Result.DONE)).isPositive();
         assertThat(outcome.faults().total() + outcome.procedures().total()).isPositive();
         assertThat(outcome.observations().all())
-                .containsKeys("attempts of jobs", "configurations", "handled events", "starts of shards", "terms");
+                .containsKeys(
+                        "attempts of jobs",
+                        "configurations",
+                        "handled events",
+                        "starts of shards",
+                        "terms",
+                        Coverage.TURNS);
     }
 
     @Test

@@ -10,6 +10,9 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +155,98 @@ class ViolationDetectionTest {
         });
 
         assertThat(context.violations().reasons()).singleElement().asString().contains("unexpected");
+    }
+
+    @Test
+    void detectsObjectThatTwoReadersShare() {
+        Basket shared = new Basket().add("a");
+
+        assertThat(received(new Basket().add("a"), new Basket().add("a"))).isEmpty();
+        assertThat(received(shared, shared)).first().asString().contains("a change that no write has made");
+    }
+
+    @Test
+    void detectsShallowCopies() {
+        List<BiConsumer<Basket, Basket>> sharings = List.of(
+                (original, copy) -> copy.setOrders(original.getOrders()),
+                (original, copy) -> copy.setLines(original.getLines()),
+                (original, copy) -> copy.getLines().putAll(original.getLines()));
+
+        assertThat(sharings).allSatisfy(sharing -> {
+            Basket original = new Basket().add("a");
+            Basket copy = new Basket().add("a");
+            sharing.accept(original, copy);
+            assertThat(received(original, copy)).first().asString().contains("a change that no write has made");
+        });
+    }
+
+    @Test
+    void detectsTwoContentsOfOneVersion() {
+        assertThat(received(new Basket().add("a"), new Basket().add("b")))
+                .singleElement()
+                .asString()
+                .contains("received [b]", "which was [a]");
+    }
+
+    private static List<String> received(Basket... baskets) {
+        RunContext context = context();
+        for (Basket basket : baskets) {
+            context.baskets().checkAndSpoil("reader", new Versioned<>(basket, new Version(1, 1, 0), true));
+        }
+        return context.violations().reasons();
+    }
+
+    @Test
+    void detectsTraceOfAnAttemptThatConflicted() {
+        RunContext context = context();
+        StateVerifier<Basket> listener = new StateVerifier<>(context, "listener", Delivery.EVERY, Basket::items);
+
+        listener.onChange(new Versioned<>(new Basket().add("a"), new Version(1, 1, 0), true));
+        listener.onChange(new Versioned<>(new Basket().add("a").add("conflict").add("b"), new Version(1, 2, 0), true));
+
+        assertThat(context.violations().reasons()).singleElement().asString().contains("count 3 after count 1");
+    }
+
+    @Test
+    void detectsTraceOfAFunctionThatThrew() {
+        Basket cached = new Basket();
+
+        assertThat(abandonedTwice(function -> function.apply(new Basket()).spoil()))
+                .isEmpty();
+        assertThat(abandonedTwice(function -> function.apply(cached).spoil()))
+                .singleElement()
+                .asString()
+                .contains("a change that no write has made");
+    }
+
+    @Test
+    void detectsSwallowedOrReplacedException() {
+        assertThat(abandonedTwice(function -> {})).first().asString().contains("did not receive the exception");
+        assertThat(abandonedTwice(function -> {
+                    throw new IllegalStateException("of another caller");
+                }))
+                .first()
+                .asString()
+                .contains("another exception");
+    }
+
+    private static List<String> abandonedTwice(Consumer<UnaryOperator<Basket>> update) {
+        RunContext context = context();
+        context.baskets().abandon("first", update);
+        context.baskets().abandon("second", update);
+        return context.violations().reasons();
+    }
+
+    @Test
+    void detectsRunWithoutTurnsOrStagedAppends() {
+        EventCounts observations = new EventCounts();
+        assertThat(Coverage.missing(Plan.Mode.REDIS, observations)).containsExactly(Coverage.TURNS);
+
+        observations.add(Coverage.TURNS);
+
+        assertThat(Coverage.missing(Plan.Mode.REDIS, observations)).isEmpty();
+        assertThat(Coverage.missing(Plan.Mode.POSTGRESQL, observations))
+                .containsExactly(Coverage.STAGED, Coverage.ROLLED_BACK);
     }
 
     private static List<String> violations(Delivery delivery, long... revisions) {
