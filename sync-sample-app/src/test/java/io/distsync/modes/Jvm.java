@@ -14,15 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Another JVM with a heap of 256 MB. Closing kills it. */
 record Jvm(Process process, Path log) implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    static final String CLASS_PATH = System.getProperty("java.class.path");
 
     static Jvm shop(Path directory, List<String> store, String... more) throws IOException {
         return shop(directory, List.of(), store, more);
@@ -38,18 +36,23 @@ record Jvm(Process process, Path log) implements AutoCloseable {
 
     /** Starts a {@link ReleasedShop} on the jars of {@code 7b9415ca}, which replace the modules of this build. */
     static Jvm released(Path directory, String store) throws IOException {
-        Path releases = Repository.root().resolve("sync-core/src/test/resources/releases");
-        String classPath = Stream.concat(
-                        Stream.of("core", "raft")
-                                .map(name -> releases.resolve("sync-" + name + "-7b9415ca.jar")
-                                        .toString()),
-                        Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
-                                .filter(entry -> !entry.contains("sync-core") && !entry.contains("sync-raft")))
-                .collect(Collectors.joining(File.pathSeparator));
-        return start(directory, List.of("-cp", classPath, ReleasedShop.class.getName(), store));
+        return start(directory, List.of("-cp", classPathOf("7b9415ca"), ReleasedShop.class.getName(), store));
     }
 
-    private static Jvm start(Path directory, List<String> words) throws IOException {
+    /** Returns the class path of this process, in which the jars of a release replace the modules of this build. */
+    static String classPathOf(String release) {
+        Path releases = Repository.root().resolve("sync-core/src/test/resources/releases");
+        List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator, -1)));
+        for (String module : List.of("sync-core", "sync-raft", "sync-jdbc")) {
+            Path jar = releases.resolve(module + "-" + release + ".jar");
+            if (Files.exists(jar)) {
+                entries.replaceAll(entry -> entry.contains(module) ? jar.toString() : entry);
+            }
+        }
+        return String.join(File.pathSeparator, entries);
+    }
+
+    static Jvm start(Path directory, List<String> words) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ChildJvm.shortLived(256));
