@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.method;
 
+import io.distsync.boot.internal.method.MethodAnnotations;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopConfigException;
@@ -48,6 +49,11 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
             methods.check(proxy);
         }
         return proxy;
+    }
+
+    @Override
+    protected boolean isEligible(Class<?> targetClass) {
+        return MethodAnnotations.isCandidate(targetClass, methods.type()) && super.isEligible(targetClass);
     }
 
     private Object advise(Object bean, String beanName) {

@@ -11,7 +11,6 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /** Finds the annotated methods of all beans. It inspects classes rather than instances, so it creates no lazy bean. */
@@ -42,7 +41,7 @@ public final class BeanMethods {
 
     /** Returns the methods of a class that have the annotation directly, as a meta-annotation or by inheritance. */
     public static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
-        return AnnotationUtils.isCandidateClass(type, annotation)
+        return MethodAnnotations.isCandidate(type, annotation)
                 ? MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<A>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
                 : Map.of();
