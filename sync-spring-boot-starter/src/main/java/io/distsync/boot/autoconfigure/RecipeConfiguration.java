@@ -18,6 +18,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
@@ -93,11 +94,13 @@ class RecipeConfiguration {
     // An application may define several beans of a recipe. The inventory then covers the default prefix.
 
     @Bean
+    @Lazy
     ResourceKind syncLockInventory(ActiveService active, ObjectProvider<SyncLocks> locks) {
         return locks.getIfUnique(() -> SyncLocks.using(active.service())).inventory();
     }
 
     @Bean
+    @Lazy
     ResourceKind syncSemaphoreInventory(ActiveService active, ObjectProvider<SyncSemaphores> semaphores) {
         return semaphores
                 .getIfUnique(() -> SyncSemaphores.using(active.service()))
@@ -105,6 +108,7 @@ class RecipeConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncElectionInventory(ActiveService active, ObjectProvider<SyncElections> elections) {
         return elections
                 .getIfUnique(() -> SyncElections.using(active.service()))
@@ -112,6 +116,7 @@ class RecipeConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncInstanceInventory(ActiveService active, ObjectProvider<SyncRegistry> registry) {
         return registry.getIfUnique(() -> SyncRegistry.using(active.service())).inventory();
     }

@@ -18,7 +18,10 @@ import io.distsync.internal.node.StoredNode;
 import io.distsync.time.TimeSource;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -36,6 +39,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link SyncAdmin}, with every {@link ResourceKind} bean, and for the endpoint {@code syncadmin}. */
@@ -45,10 +49,25 @@ public final class SyncAdminAutoConfiguration {
 
     private static final String IMPORT_DIRECTORY = "sync.restore.directory";
 
+    /** This bean and the kinds that validate no setting are lazy, because they only answer an operator's requests. */
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
         return SyncAdmin.create(active.service(), kinds.orderedStream().toList(), ProcessName.of(environment));
+    }
+
+    /** Creates the admin at startup if a kind may come from the application, so that a duplicate name fails the start. */
+    @Bean
+    SmartInitializingSingleton syncResourceKindCheck(ConfigurableListableBeanFactory beans) {
+        return () -> {
+            for (String kind : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ResourceKind.class)) {
+                boolean isUnusedDefault = kind.matches("sync.+Inventory") && !beans.containsSingleton(kind);
+                if (!isUnusedDefault && beans.containsBeanDefinition("syncAdmin")) {
+                    beans.getBean("syncAdmin");
+                }
+            }
+        };
     }
 
     @Bean
@@ -57,16 +76,19 @@ public final class SyncAdminAutoConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncLossInventory(LossStatusSection section) {
         return new LossInventory(section::watch);
     }
 
     @Bean
+    @Lazy
     ResourceKind syncNodeInventory(ActiveService active) {
         return new NodeInventory(active.service());
     }
 
     @Bean
+    @Lazy
     ResourceKind syncTopicInventory(ActiveService active, ApplicationContext context) {
         return TopicInventory.of(active.service(), new DeclaredTypes(context));
     }
@@ -87,6 +109,7 @@ public final class SyncAdminAutoConfiguration {
 
     /** It is declared here, because the auto-configuration for events applies only on a node with an event store. */
     @Bean
+    @Lazy
     @ConditionalOnSingleCandidate(SyncElections.class)
     ResourceKind syncProjectionInventory(
             ActiveService active, SyncElections elections, ObjectProvider<EventStore<?>> stores) {

@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.support.CompositeTaskDecorator;
 import org.springframework.util.function.SingletonSupplier;
@@ -62,6 +63,7 @@ class NearCacheConfiguration {
     }
 
     @Bean
+    @Lazy
     @ConditionalOnSingleCandidate(SyncCaches.class)
     ResourceKind syncCacheInventory(
             SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {

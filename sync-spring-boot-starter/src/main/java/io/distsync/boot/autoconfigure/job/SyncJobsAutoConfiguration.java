@@ -23,6 +23,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
@@ -62,6 +63,7 @@ public final class SyncJobsAutoConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncJobInventory(SyncJobs syncJobs) {
         return syncJobs.inventory();
     }

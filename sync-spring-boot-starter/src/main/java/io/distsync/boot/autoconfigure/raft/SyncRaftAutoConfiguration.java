@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Auto-configuration for the health, the meters, the inventory and the endpoint of a Raft member. It also covers a {@link
@@ -31,6 +32,7 @@ public final class SyncRaftAutoConfiguration {
     }
 
     @Bean
+    @Lazy
     @ConditionalOnSingleCandidate(RaftSyncBackend.class)
     ResourceKind syncRaftInventory(RaftSyncBackend backend, SyncProperties sync) {
         return backend.inventory(sync.timeout());

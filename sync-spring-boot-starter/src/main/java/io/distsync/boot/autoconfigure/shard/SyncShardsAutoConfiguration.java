@@ -34,6 +34,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
@@ -91,6 +92,7 @@ public final class SyncShardsAutoConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncShardInventory(ActiveService active, ObjectProvider<SyncShards> shards) {
         return shards.getIfUnique(() -> SyncShards.using(active.service())).inventory();
     }
