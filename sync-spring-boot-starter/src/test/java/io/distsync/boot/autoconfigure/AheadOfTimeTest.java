@@ -72,7 +72,12 @@ class AheadOfTimeTest {
     @ExtendWith(OutputCaptureExtension.class)
     void startupReportKnowsTheStore(CapturedOutput output) throws Exception {
         call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {
-            "--logging.level.io.distsync.boot=info", "--sync.prefix=shop:", "--sync.mod=redis", "--sync.retention=500"
+            "--logging.level.io.distsync.boot=info",
+            "--sync.prefix=shop:",
+            "--sync.mod=redis",
+            "--sync.retention=500",
+            "--sync.lock.shedlock.enabled=off",
+            "--sync.enabled=yes"
         });
 
         assertThat(output)
@@ -80,8 +85,9 @@ class AheadOfTimeTest {
                         "Using mode local with the store in the memory",
                         "exists only in this process",
                         "Ignoring sync.prefix, because sync.mode is not set",
-                        "Ignoring sync.mod, because distsync has no such setting")
-                .doesNotContain("sync.retention");
+                        "Ignoring sync.mod, because distsync has no such setting",
+                        "Ignoring that sync.lock.shedlock.enabled is false, because it was true during AOT processing")
+                .doesNotContain("sync.retention", "sync.enabled");
     }
 
     /** AOT processing fixes the beans of the mode that was configured at build time. */
