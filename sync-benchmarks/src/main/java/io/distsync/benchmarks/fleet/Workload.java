@@ -122,13 +122,23 @@ public record Workload<T>(String name, String title, Metric metric, BiFunction<F
         });
     }
 
-    /** Each node holds the same lock for 2 ms. A second holder causes a lost increment. */
+    /** Each node holds the same lock for 2 ms. */
     public static Workload<Supplier<SharedLock>> lock() {
-        return new Workload<>("lock", "One lock", Metric.RATE, (fleet, node) -> {
+        return lock("lock", "One lock", HOLD);
+    }
+
+    /** A single node acquires a lock and releases it at once. */
+    public static Workload<Supplier<SharedLock>> freeLock() {
+        return lock("free-lock", "Free lock", Duration.ZERO);
+    }
+
+    /** A second holder causes a lost increment. */
+    private static Workload<Supplier<SharedLock>> lock(String name, String title, Duration hold) {
+        return new Workload<>(name, title, Metric.RATE, (fleet, node) -> {
             AtomicLong counter = new AtomicLong();
             Runnable increment = () -> {
                 long before = counter.get();
-                Checks.pause(HOLD);
+                Checks.pause(hold);
                 counter.set(before + 1);
             };
             List<SharedLock> locks = fleet.each(node);

@@ -35,6 +35,10 @@ public final class PostgresFleets {
         Function<Fleet, Store> optimistic = store(OptimisticRow::store);
         Function<Fleet, Store> notifying = store(NotifyingRow::store);
         Function<Fleet, Supplier<Function<String, SharedLock>>> locks = nodes(database -> lock(database)::withName);
+        List<Mode.Peer<Supplier<SharedLock>>> otherLocks = List.of(
+                new Mode.Peer<>("advisory lock", nodes(AdvisoryLock::open)),
+                new Mode.Peer<>("ShedLock", nodes(ShedLockRow::open)),
+                new Mode.Peer<>("Spring Integration", nodes(RegistryLock::open)));
         return List.of(
                 mode.compare(Workload.singleThread(), 1, states, "SELECT and UPDATE", optimistic),
                 mode.compare(Workload.topics(), 1, states, "SELECT and UPDATE", optimistic),
@@ -60,8 +64,8 @@ public final class PostgresFleets {
                         fleet -> EventStream.store(fleet, services.apply(fleet)),
                         "UPDATE with NOTIFY",
                         notifying),
-                mode.compare(
-                        Workload.lock(), 30, nodes(PostgresFleets::lock), "advisory lock", nodes(AdvisoryLock::open)),
+                mode.compare(Workload.lock(), 30, nodes(PostgresFleets::lock), otherLocks),
+                mode.compare(Workload.freeLock(), 1, nodes(PostgresFleets::lock), otherLocks),
                 mode.compare(
                         Workload.newLocks("new-lock", "New lock names", 1),
                         1,
