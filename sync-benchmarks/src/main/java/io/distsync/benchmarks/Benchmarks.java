@@ -2,18 +2,25 @@ package io.distsync.benchmarks;
 
 import io.distsync.benchmarks.cache.CacheComparisons;
 import io.distsync.benchmarks.event.EventComparisons;
+import io.distsync.benchmarks.fleet.Mode;
+import io.distsync.benchmarks.fleet.RedisFleets;
 import io.distsync.benchmarks.lock.LockComparisons;
 import io.distsync.benchmarks.page.FiguresPage;
 import io.distsync.benchmarks.postgres.PostgresComparisons;
+import io.distsync.benchmarks.postgres.PostgresFleets;
 import io.distsync.benchmarks.raft.RaftComparisons;
+import io.distsync.benchmarks.raft.RaftFleets;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.state.StateComparisons;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -42,21 +49,34 @@ public final class Benchmarks {
                 .toList();
     }
 
+    /** Returns the comparisons of fleets. A number of nodes replaces that of each comparison. */
+    public static List<Comparison> fleets(OptionalInt nodes, Duration delay) {
+        return Stream.of(
+                        RedisFleets.all(new Mode("redis", "Redis", nodes, delay)),
+                        PostgresFleets.all(new Mode("postgres", "PostgreSQL", nodes, delay)),
+                        RedisFleets.withKafka(new Mode("kafka", "Kafka", nodes, delay)),
+                        RaftFleets.all(new Mode("raft", "Raft", nodes, delay)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
     static int run(List<Comparison> available, List<String> arguments, PrintStream out, PrintStream err) {
         if (arguments.equals(List.of("list"))) {
             available.forEach(out::println);
             return 0;
         }
         if (arguments.equals(List.of("fleet", "list"))) {
-            FleetCommand.parse(List.of()).selection().comparisons().forEach(out::println);
+            CommandLine.parseFleet(List.of()).comparisons().forEach(out::println);
             return 0;
         }
-        if (arguments.equals(List.of("page")) || arguments.equals(List.of("page", "--resume"))) {
-            return writePage(arguments.size() == 2, out, err);
-        }
         try {
+            if (arguments.indexOf("page") == 0) {
+                return writePage(arguments.subList(1, arguments.size()), out, err);
+            }
             if (arguments.indexOf("fleet") == 0) {
-                return compareFleets(FleetCommand.parse(arguments.subList(1, arguments.size())), out, err);
+                CommandLine command = CommandLine.parseFleet(arguments.subList(1, arguments.size()));
+                out.println(Figures.COST_HEADER);
+                return compare(command, figures -> out.println(figures.costRows()), err);
             }
             CommandLine command = CommandLine.parse(available, arguments);
             out.println(Figures.HEADER);
@@ -67,36 +87,29 @@ public final class Benchmarks {
         }
     }
 
-    private static int writePage(boolean resume, PrintStream out, PrintStream err) {
-        try {
-            FiguresPage.write(resume, out);
-            return 0;
-        } catch (IOException | RuntimeException e) {
-            e.printStackTrace(err);
-            return 1;
-        }
-    }
-
-    /** A failed comparison leaves the manual unchanged. */
-    private static int compareFleets(FleetCommand command, PrintStream out, PrintStream err) {
-        List<String> rows = new ArrayList<>();
-        out.println(Figures.COST_HEADER);
-        int status = compare(
-                command.selection(),
-                figures -> {
-                    rows.add(figures.costRows());
-                    out.println(figures.costRows());
-                },
-                err);
-        try {
-            if (status == 0 && command.write()) {
-                FiguresPage.writeFleets(command.caption(), rows);
+    /** A failed part leaves its table unchanged. The later parts still run. */
+    private static int writePage(List<String> arguments, PrintStream out, PrintStream err) {
+        List<FiguresPage.Part> parts = new ArrayList<>();
+        int percent = 100;
+        for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
+            String word = words.next();
+            if (word.equals("--percent")) {
+                percent = CommandLine.number(word, words, 1);
+            } else {
+                parts.add(FiguresPage.Part.named(word));
             }
-            return status;
-        } catch (IOException | RuntimeException e) {
-            e.printStackTrace(err);
-            return 1;
         }
+        FiguresPage page = new FiguresPage(percent, out);
+        int status = 0;
+        for (FiguresPage.Part part : parts.isEmpty() ? List.of(FiguresPage.Part.values()) : parts) {
+            try {
+                page.write(part);
+            } catch (IOException | RuntimeException e) {
+                e.printStackTrace(err);
+                status = 1;
+            }
+        }
+        return status;
     }
 
     /** A failed comparison gets no row. The later comparisons still run. */

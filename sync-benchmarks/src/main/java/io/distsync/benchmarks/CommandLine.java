@@ -6,26 +6,32 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
 import org.springframework.util.PatternMatchUtils;
 
 /** The comparisons and the rounds that the arguments select. */
 record CommandLine(List<Comparison> comparisons, Rounds rounds) {
 
     static final String USAGE = """
-            Usage: page [--resume]        measures the figures of the manual and writes them into it
+            Usage: page [PART...] [--percent N]
+                                          measures the figures of the manual and writes them into it
                    list                   prints the comparisons and their contenders
                    [NAME...] [OPTION...]  runs the named comparisons, or all of them
                    fleet list             prints the comparisons with many nodes and a delay
                    fleet [NAME...] [OPTION...]
                                           runs them, by default with 5 rounds of 1000 ms
+              PART         sizes, delay, nodes, fleet, loopback or idle (default: all)
+              --percent N  scales the duration of the page's comparisons (default: 100)
               NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)
               --rounds N   measured rounds (default: 7)
               --millis N   duration of one contender's turn in a round (default: 400)
               --peers N    runs only distsync and the first N peers (default: all)
               --nodes N    nodes of each fleet (default: depends on the comparison)
-              --delay N    milliseconds added to each round trip of a fleet (default: 1)
-              --write      writes the table of fleets into the manual""";
+              --delay N    milliseconds added to each round trip of a fleet (default: 1)""";
+
+    /** A turn is long enough for several operations of each of 100 nodes. */
+    private static final List<String> FLEET_DEFAULTS = List.of("--rounds", "5", "--millis", "1000");
 
     static CommandLine parse(List<Comparison> available, List<String> arguments) {
         List<Comparison> named = new ArrayList<>();
@@ -50,6 +56,22 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                                 .map(comparison -> comparison.withFirstPeers(limit))
                                 .toList(),
                 new Rounds(warmUp, measured, Duration.ofMillis(millis)));
+    }
+
+    /** Parses the arguments that follow {@code fleet}. */
+    static CommandLine parseFleet(List<String> arguments) {
+        List<String> others = new ArrayList<>(FLEET_DEFAULTS);
+        OptionalInt nodes = OptionalInt.empty();
+        Duration delay = Duration.ofMillis(1);
+        for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
+            String word = words.next();
+            switch (word) {
+                case "--nodes" -> nodes = OptionalInt.of(number(word, words, 1));
+                case "--delay" -> delay = Duration.ofMillis(number(word, words, 0));
+                default -> others.add(word);
+            }
+        }
+        return parse(Benchmarks.fleets(nodes, delay), others);
     }
 
     static int number(String option, Iterator<String> words, int min) {

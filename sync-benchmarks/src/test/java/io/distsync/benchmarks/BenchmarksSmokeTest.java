@@ -46,7 +46,7 @@ class BenchmarksSmokeTest {
     }
 
     static Stream<Named<Comparison>> fleets() {
-        return FleetCommand.parse(List.of("--nodes", "2")).selection().comparisons().stream()
+        return CommandLine.parseFleet(List.of("--nodes", "2")).comparisons().stream()
                 .map(comparison -> Named.of(comparison.name(), comparison));
     }
 

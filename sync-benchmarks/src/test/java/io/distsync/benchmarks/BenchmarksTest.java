@@ -65,13 +65,11 @@ class BenchmarksTest {
 
     @Test
     void fleetTakesTheNumberOfNodesAndTheDelay() {
-        FleetCommand command =
-                FleetCommand.parse(List.of("redis-state", "--nodes", "7", "--delay", "50", "--rounds", "2"));
+        CommandLine command =
+                CommandLine.parseFleet(List.of("redis-state", "--nodes", "7", "--delay", "50", "--rounds", "2"));
 
-        assertThat(command.selection().comparisons())
-                .extracting(Comparison::workload)
-                .containsExactly("One state, Redis, 7 nodes");
-        assertThat(command.caption()).contains("50 ms", "2 times");
+        assertThat(command.comparisons()).extracting(Comparison::workload).containsExactly("One state, Redis, 7 nodes");
+        assertThat(command.rounds().measured()).isEqualTo(2);
     }
 
     @Test
@@ -91,6 +89,8 @@ class BenchmarksTest {
                 "--millis fast",
                 "--warm-up -1",
                 "--nodes 3",
+                "page sound",
+                "page delay --percent 0",
                 "fleet sound",
                 "fleet --nodes 0",
                 "fleet --delay -1"

@@ -1,19 +1,29 @@
 package io.distsync.benchmarks.page;
 
 import io.distsync.benchmarks.runner.Spread;
-import io.distsync.benchmarks.runner.Timeline;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleFunction;
 import java.util.function.DoubleUnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.ToDoubleBiFunction;
 
-/** Draws the charts of the page as SVG. Both have a logarithmic scale. */
+/** Draws the charts of the page as SVG. */
 final class Charts {
 
     private static final int WIDTH = 760;
     private static final String FASTER = "#1f6feb";
     private static final String SLOWER = "#bc4c00";
+
+    /** The colours of distsync and its peer. */
+    private static final List<String> CONTENDERS = List.of(FASTER, "#8c959f");
+
+    private static final int PANEL_WIDTH = 340;
+    private static final int BAR_WIDTH = 33;
+    private static final int BAR_HEIGHT = 120;
+    private static final int SERIES_HEIGHT = 225;
+
+    /** The fleets of one store, by ascending number of nodes. */
+    record Series(String store, List<FleetRow> rows) {}
 
     private final StringBuilder svg = new StringBuilder();
 
@@ -25,11 +35,11 @@ final class Charts {
         add("<text x='12' y='22' font-size='14' font-weight='bold'>%s</text>", title);
     }
 
-    /** Draws a bar for the speed-up of each row, and a dot for its first ten seconds. */
+    /** Draws a bar for the speed-up of each row, on a logarithmic scale. */
     static String speedUps(List<MeasuredRow> rows) {
         int top = 62;
         int bottom = top + 18 * rows.size();
-        Charts chart = new Charts("Speed-up against the best alternative (bar: steady, dot: first 10 s)", bottom + 12);
+        Charts chart = new Charts("Speed-up against the best alternative, without a delay", bottom + 12);
         DoubleUnaryOperator x = speedUp -> 470 + 100 * Math.max(-2.3, Math.min(2.3, Math.log10(speedUp)));
         for (double tick : List.of(0.01, 0.1, 1.0, 10.0, 100.0)) {
             chart.line(x.applyAsDouble(tick), top - 6, x.applyAsDouble(tick), bottom);
@@ -49,46 +59,82 @@ final class Charts {
             chart.add(
                     "<rect x='%.1f' y='%d' width='%.1f' height='12' fill='%s'/>",
                     Math.min(one, end), y + 2, Math.abs(end - one), speedUp < 1 ? SLOWER : FASTER);
-            chart.add(
-                    "<circle cx='%.1f' cy='%d' r='3' fill='black' stroke='white'/>",
-                    x.applyAsDouble(row.firstSpeedUp()), y + 8);
+
             chart.text(WIDTH - 12, y + 12, "end", "black", MeasuredRow.round(speedUp));
             y += 18;
         }
         return chart.end();
     }
 
-    /** Draws the rates of distsync and the best peer from the start of their JVM. */
-    static String warmUp(MeasuredRow row) {
-        Charts chart =
-                new Charts(row.row().workload() + ", " + row.row().mode() + ": updates per second in a fresh JVM", 280);
-        DoubleUnaryOperator x = second -> 80 + 560 * second / MeasuredRow.SECONDS;
-        DoubleUnaryOperator y = rate -> 250 - 50 * Math.max(0, Math.min(4, Math.log10(rate) - 2));
-        for (double rate = 100; rate <= 1e6; rate *= 10) {
-            chart.line(80, y.applyAsDouble(rate), 640, y.applyAsDouble(rate));
-            chart.text(72, y.applyAsDouble(rate) + 4, "end", "black", Spread.format(rate));
-        }
-        for (int second = 0; second <= MeasuredRow.SECONDS; second += 10) {
-            chart.text(x.applyAsDouble(second), 268, "middle", "black", second + " s");
-        }
-        Timeline timeline = row.timeline();
-        for (int contender : List.of(0, row.bestPeer())) {
-            List<Double> rates = timeline.values().get(contender);
-            String colour = contender == 0 ? FASTER : SLOWER;
-            String points = IntStream.range(0, rates.size())
-                    .mapToObj(round ->
-                            Math.round(x.applyAsDouble(timeline.seconds().get(round))) + ","
-                                    + Math.round(y.applyAsDouble(rates.get(round))))
-                    .collect(Collectors.joining(" "));
-            chart.add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, colour);
-            chart.text(
-                    648,
-                    y.applyAsDouble(rates.get(rates.size() - 1)) + 4,
-                    "start",
-                    colour,
-                    timeline.contenders().get(contender));
+    /** Draws the throughput and the slowest call of each store side by side. */
+    static String byNodes(List<Series> stores) {
+        Charts chart = new Charts(
+                "One thread on each node updates the same state, 1 ms from the store",
+                35 + SERIES_HEIGHT * stores.size());
+        int top = 56;
+        for (Series series : stores) {
+            chart.legend(top, series);
+            chart.panel(12, top + 24, "Updates per second (more is better)", series, FleetRow::rate, Spread::format);
+            chart.panel(
+                    WIDTH - 12 - PANEL_WIDTH,
+                    top + 24,
+                    "Slowest call in ms (less is better)",
+                    series,
+                    FleetRow::slowestMillis,
+                    MeasuredRow::round);
+            top += SERIES_HEIGHT;
         }
         return chart.end();
+    }
+
+    private void legend(int y, Series series) {
+        add("<text x='12' y='%d' font-weight='bold'>%s</text>", y, series.store());
+        for (int contender = 0; contender < CONTENDERS.size(); contender++) {
+            int x = 110 + 90 * contender;
+            bar(x, y + 1, 12, 12, contender);
+            text(
+                    x + 17,
+                    y,
+                    "start",
+                    "black",
+                    series.rows().get(0).name(contender) + (contender == 0 ? "" : ", by hand"));
+        }
+    }
+
+    /** Draws a pair of bars for each number of nodes, on a linear scale from zero. */
+    private void panel(
+            int left,
+            int top,
+            String title,
+            Series series,
+            ToDoubleBiFunction<FleetRow, Integer> figure,
+            DoubleFunction<String> label) {
+        double max = series.rows().stream()
+                .mapToDouble(row -> Math.max(figure.applyAsDouble(row, 0), figure.applyAsDouble(row, 1)))
+                .max()
+                .orElseThrow();
+        int bottom = top + 26 + BAR_HEIGHT;
+        text(left, top, "start", "black", title);
+        line(left, bottom, left + PANEL_WIDTH, bottom);
+        double step = (double) PANEL_WIDTH / series.rows().size();
+        double middle = left + step / 2;
+        for (FleetRow row : series.rows()) {
+            for (int contender = 0; contender < CONTENDERS.size(); contender++) {
+                double value = figure.applyAsDouble(row, contender);
+                double x = middle + (contender - 1) * (BAR_WIDTH + 2);
+                double height = BAR_HEIGHT * value / max;
+                bar(x, bottom, BAR_WIDTH, height, contender);
+                text(x + BAR_WIDTH / 2.0, bottom - height - 4, "middle", "black", label.apply(value));
+            }
+            text(middle, bottom + 16, "middle", "black", row.nodes() + (row.nodes() == 1 ? " node" : " nodes"));
+            middle += step;
+        }
+    }
+
+    private void bar(double x, double bottom, int width, double height, int contender) {
+        add(
+                "<rect x='%.0f' y='%.1f' width='%d' height='%.1f' fill='%s'/>",
+                x, bottom - height, width, height, CONTENDERS.get(contender));
     }
 
     private void line(double x1, double y1, double x2, double y2) {

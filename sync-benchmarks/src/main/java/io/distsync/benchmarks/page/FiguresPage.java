@@ -2,17 +2,14 @@ package io.distsync.benchmarks.page;
 
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Figures;
-import io.distsync.benchmarks.runner.Timeline;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Measures all figures and writes them into the manual. It replaces the text between the comments {@code <!-- NAME -->} and
@@ -21,57 +18,95 @@ import tools.jackson.databind.json.JsonMapper;
 public final class FiguresPage {
 
     private static final Path PAGES = Path.of("docs", "operations");
-    private static final Path RESULTS = Path.of("sync-benchmarks", "target", "figures");
+    private static final String PERFORMANCE = "performance.md";
 
-    private final boolean resume;
-    private final PrintStream out;
+    /** The tables that can be measured alone. The sizes come first, because they need an otherwise unused heap. */
+    public enum Part {
+        SIZES,
+        DELAY,
+        NODES,
+        FLEET,
+        LOOPBACK,
+        IDLE;
 
-    private FiguresPage(boolean resume, PrintStream out) {
-        this.resume = resume;
-        this.out = out;
+        /** Returns the part with this name on the command line. */
+        public static Part named(String name) {
+            return Stream.of(values())
+                    .filter(part -> part.name().equalsIgnoreCase(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("Unknown part or option: " + name));
+        }
     }
+
+    private final int percent;
+    private final PrintStream out;
+    private final FleetRuns fleets;
 
     /**
-     * Runs the command in the root of the repository. A failed measurement leaves the pages unchanged.
+     * Prepares a run in the root of the repository.
      *
-     * @param resume whether to keep the results that an interrupted run has saved
+     * @param percent scales the duration of the comparisons
+     * @param out receives each row as soon as it is measured
      */
-    public static void write(boolean resume, PrintStream out) throws IOException {
+    public FiguresPage(int percent, PrintStream out) {
         Checks.require("the working directory is the root of the repository", Files.isDirectory(PAGES));
         Row.ALL.forEach(Row::select); // fails at once without etcd
-        Files.createDirectories(RESULTS);
-        new FiguresPage(resume, out).write();
+        this.percent = percent;
+        this.out = out;
+        this.fleets = new FleetRuns(Duration.ofMillis(10L * percent), out);
     }
 
-    /** Replaces the table of fleets, and the sentence that precedes it. */
-    public static void writeFleets(String caption, List<String> rows) throws IOException {
-        fill("fleets.md", "fleets", caption + "\n\n" + Figures.COST_HEADER, rows.stream());
-    }
-
-    private void write() throws IOException {
-        List<MeasuredRow> rows = new ArrayList<>();
-        for (Row row : Row.ALL) {
-            rows.add(new MeasuredRow(row, result(row.comparison(), Timeline.class, () -> MeasuredRow.measure(row))));
-            out.println(rows.get(rows.size() - 1).markdown());
+    /** Measures a part, and rewrites its tables and charts. A failed measurement leaves them unchanged. */
+    public void write(Part part) throws IOException {
+        switch (part) {
+            case SIZES -> fill("sizing.md", "sizes", Footprints.HEADER, Footprints.measure().stream());
+            case DELAY ->
+                fill(
+                        PERFORMANCE,
+                        "delay",
+                        FleetRow.HEADER,
+                        fleets.singleNodes().stream().map(FleetRow::markdown));
+            case NODES -> writeNodes();
+            case FLEET ->
+                fill(
+                        "fleets.md",
+                        "fleets",
+                        Figures.COST_HEADER,
+                        fleets.others().stream().map(Figures::costRows));
+            case LOOPBACK -> writeLoopback();
+            case IDLE ->
+                fill(
+                        PERFORMANCE,
+                        "idle",
+                        IdleCost.HEADER,
+                        IdleCost.measure().stream().map(IdleCost::markdown));
         }
-        IdleCost[] idle =
-                result("idle", IdleCost[].class, () -> IdleCost.measure().toArray(IdleCost[]::new));
-        String[] sizes =
-                result("sizes", String[].class, () -> Footprints.measure().toArray(String[]::new));
-
-        fill("performance.md", "figures", MeasuredRow.HEADER, rows.stream().map(MeasuredRow::markdown));
-        fill("performance.md", "idle", IdleCost.HEADER, Stream.of(idle).map(IdleCost::markdown));
-        fill("sizing.md", "sizes", Footprints.HEADER, Stream.of(sizes));
-        Files.writeString(PAGES.resolve("performance-speed-ups.svg"), Charts.speedUps(rows));
-        Files.writeString(PAGES.resolve("performance-warm-up.svg"), Charts.warmUp(rows.get(0)));
     }
 
-    private <T> T result(String name, Class<T> type, Supplier<T> measurement) {
-        Path file = RESULTS.resolve(name + ".json");
-        if (!resume || !Files.exists(file)) {
-            JsonMapper.shared().writeValue(file, measurement.get());
-        }
-        return JsonMapper.shared().readValue(file, type);
+    private void writeNodes() throws IOException {
+        List<Charts.Series> states = fleets.states();
+        Stream<FleetRow> rows =
+                Stream.concat(states.stream().flatMap(series -> series.rows().stream()), fleets.locks().stream());
+        fill(
+                PERFORMANCE,
+                "nodes",
+                FleetRow.HEADER,
+                rows.filter(row -> FleetRuns.TABLE_NODES.contains(row.nodes())).map(FleetRow::markdown));
+        Files.writeString(PAGES.resolve("performance-nodes.svg"), Charts.byNodes(states));
+    }
+
+    private void writeLoopback() throws IOException {
+        List<MeasuredRow> rows = MeasuredRow.measureAll(percent, out);
+        List<MeasuredRow> steady = rows.stream().map(MeasuredRow::steady).toList();
+        fill(PERFORMANCE, "figures", MeasuredRow.HEADER, steady.stream().map(MeasuredRow::markdown));
+        Files.writeString(PAGES.resolve("performance-speed-ups.svg"), Charts.speedUps(steady));
+        fill(
+                PERFORMANCE,
+                "fresh",
+                MeasuredRow.HEADER,
+                rows.stream()
+                        .filter(row -> row.row().startsJvm())
+                        .map(row -> row.firstSeconds().markdown()));
     }
 
     private static void fill(String page, String name, String header, Stream<String> rows) throws IOException {

@@ -4,70 +4,83 @@ import io.distsync.benchmarks.runner.ChildProcess;
 import io.distsync.benchmarks.runner.Rounds;
 import io.distsync.benchmarks.runner.Spread;
 import io.distsync.benchmarks.runner.Timeline;
+import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A row with its figures from a fresh JVM. */
+/** A row with its figures from a store on loopback. */
 record MeasuredRow(Row row, Timeline timeline) {
 
     static final String HEADER = """
-            | Workload | Mode | distsync | Best alternative | Speed-up | First 10 s |
-            |---|---|---|---|---|---|""";
+            | Workload | Mode | distsync | Best alternative | Speed-up |
+            |---|---|---|---|---|""";
 
     /** The options of every measuring JVM. */
     static final List<String> JVM = List.of("-Xms2g", "-Xmx2g");
 
-    static final int SECONDS = 30;
-
     private static final int FIRST_SECONDS = 10;
-    private static final int WARM_UP_SECONDS = 20;
-    private static final Duration TURN = Duration.ofMillis(400);
+    private static final Duration TURN = Duration.ofMillis(250);
 
-    /** Runs the row in a new JVM. */
-    static Timeline measure(Row row) {
-        try (ChildProcess child = new ChildProcess(JVM, MeasuredRow.class)) {
-            return JsonMapper.shared().readValue(child.call(row.comparison()), Timeline.class);
+    /** Runs the rows of each mode in a new JVM, and returns them in the order of the table. */
+    static List<MeasuredRow> measureAll(int percent, PrintStream out) {
+        List<MeasuredRow> rows = new ArrayList<>();
+        for (String mode : Row.ALL.stream().map(Row::mode).distinct().toList()) {
+            try (ChildProcess child = new ChildProcess(JVM, MeasuredRow.class, String.valueOf(percent))) {
+                for (Row row : Row.inMode(mode)) {
+                    MeasuredRow measured = new MeasuredRow(
+                            row, JsonMapper.shared().readValue(child.call(row.comparison()), Timeline.class));
+                    out.println(measured.steady().markdown());
+                    rows.add(measured);
+                }
+            }
         }
+        rows.sort(Comparator.comparingInt(measured -> Row.ALL.indexOf(measured.row)));
+        return rows;
     }
 
-    /** Runs in the child JVM. A command is the name of a comparison. */
+    /** Runs in the child JVM. The argument scales the durations in percent, and a command is the name of a comparison. */
     public static void main(String[] arguments) {
-        ChildProcess.serve(() -> name -> JsonMapper.shared()
-                .writeValueAsString(Rounds.timeline(Row.named(name).select(), TURN, Duration.ofSeconds(SECONDS))));
+        ChildProcess.serve(() -> name -> {
+            Row row = Row.named(name);
+            Duration length =
+                    row.length().multipliedBy(Long.parseLong(arguments[0])).dividedBy(100);
+            return JsonMapper.shared().writeValueAsString(Rounds.timeline(row.select(), TURN, length));
+        });
     }
 
-    private Timeline steady() {
-        return timeline.between(WARM_UP_SECONDS, Double.MAX_VALUE);
+    /** Returns the last third of the run. */
+    MeasuredRow steady() {
+        return new MeasuredRow(row, timeline.between(Collections.max(timeline.seconds()) * 2 / 3, Double.MAX_VALUE));
     }
 
-    int bestPeer() {
-        return steady().bestPeer();
+    MeasuredRow firstSeconds() {
+        return new MeasuredRow(row, timeline.between(0, FIRST_SECONDS));
     }
 
     Spread speedUp() {
-        return steady().speedUp(bestPeer());
-    }
-
-    double firstSpeedUp() {
-        return timeline.between(0, FIRST_SECONDS).speedUp(bestPeer()).median();
+        return timeline.speedUp(timeline.bestPeer());
     }
 
     String markdown() {
-        Spread speedUp = speedUp();
-        return "| %s | %s | %s | %s %s | **%s** (%s–%s) | %s |"
+        int peer = timeline.bestPeer();
+        return "| %s | %s | %s | %s %s | %s |"
                 .formatted(
                         row.workload(),
                         row.mode(),
-                        steady().median(0),
-                        timeline.contenders().get(bestPeer()),
-                        steady().median(bestPeer()),
-                        round(speedUp.median()),
-                        round(speedUp.min()),
-                        round(speedUp.max()),
-                        round(firstSpeedUp()));
+                        timeline.median(0),
+                        timeline.contenders().get(peer),
+                        timeline.median(peer),
+                        cell(speedUp()));
+    }
+
+    static String cell(Spread speedUp) {
+        return "**%s** (%s–%s)".formatted(round(speedUp.median()), round(speedUp.min()), round(speedUp.max()));
     }
 
     /** Keeps two significant digits, because a third would be noise. */

@@ -4,10 +4,11 @@ import io.distsync.benchmarks.Benchmarks;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Contender;
+import java.time.Duration;
 import java.util.List;
 
 /**
- * A row of the page.
+ * A row of the table without a delay.
  *
  * @param comparison the name of its comparison
  * @param peers the candidates for the best alternative. They use the same store as distsync, or etcd beside Raft mode
@@ -21,18 +22,19 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
     private static final String FREE_LOCK = "Free lock";
     private static final String CONTENDED_LOCK = "Contended lock";
     private static final String EVENTS = "Event appends";
+    private static final String STAGED = "Staged appends";
 
     static final List<Row> ALL = List.of(
-            of(HOT_KEY, "Redis", "hot-key", "GET and script", "script", "Redisson"),
-            of(HOT_KEY, "Kafka", "kafka-hot-key", "script and send"),
-            of(HOT_KEY, "PostgreSQL", "postgres-0ms-hot-key", "FOR UPDATE"),
-            of(HOT_KEY, "Raft", "raft-hot-key", "etcd"),
-            of(HOT_KEY, "local", "local-hot-key", "AtomicReference"),
             of(ONE_THREAD, "Redis", "single-thread", "script"),
             of(ONE_THREAD, "Kafka", "kafka-single-thread", "script and send"),
             of(ONE_THREAD, "PostgreSQL", "postgres-0ms-single-thread", "FOR UPDATE"),
             of(ONE_THREAD, "Raft", "raft-single-thread", "etcd"),
             of(ONE_THREAD, "local", "local-single-thread", "AtomicReference"),
+            of(HOT_KEY, "Redis", "hot-key", "GET and script", "script", "Redisson"),
+            of(HOT_KEY, "Kafka", "kafka-hot-key", "script and send"),
+            of(HOT_KEY, "PostgreSQL", "postgres-0ms-hot-key", "FOR UPDATE"),
+            of(HOT_KEY, "Raft", "raft-hot-key", "etcd"),
+            of(HOT_KEY, "local", "local-hot-key", "AtomicReference"),
             of(TOPICS, "Redis", "topics-8", "GET and script", "script"),
             of(TOPICS, "Kafka", "kafka-topics", "script and send"),
             of(TOPICS, "PostgreSQL", "postgres-0ms-topics", "FOR UPDATE"),
@@ -51,6 +53,7 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
             of(EVENTS, "Redis", "events", "script"),
             of(EVENTS, "PostgreSQL", "postgres-0ms-events", "INSERT"),
             of(EVENTS, "Raft", "raft-events", "etcd"),
+            of(STAGED, "PostgreSQL", "postgres-0ms-outbox", "INSERT"),
             of("Cache hit", "any", "cache-hit", "Caffeine"));
 
     /** The rows whose nodes also serve to measure the idle cost. */
@@ -66,6 +69,20 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
                 .filter(row -> row.comparison.equals(comparison))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    static List<Row> inMode(String mode) {
+        return ALL.stream().filter(row -> row.mode.equals(mode)).toList();
+    }
+
+    /** Returns whether this row is the first in the JVM of its mode. */
+    boolean startsJvm() {
+        return inMode(mode).get(0).equals(this);
+    }
+
+    /** A row runs longer if no earlier row has warmed up its code, or if it starts the JVM of a broker. */
+    Duration length() {
+        return Duration.ofSeconds(startsJvm() || workload.equals(STAGED) || mode.equals("Kafka") ? 24 : 12);
     }
 
     /** Returns the row's comparison with distsync and the row's peers. */

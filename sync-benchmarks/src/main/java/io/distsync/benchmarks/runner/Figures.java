@@ -52,8 +52,13 @@ public record Figures(Comparison comparison, List<List<Double>> values, List<Cos
                         speedUp(index));
     }
 
+    /** Returns how many times as fast distsync is as a peer. */
+    public Spread speedUps(int peer) {
+        return comparison.metric().speedUps(values.get(0), values.get(peer));
+    }
+
     private String speedUp(int peer) {
-        Spread speedUp = comparison.metric().speedUps(values.get(0), values.get(peer));
+        Spread speedUp = speedUps(peer);
         return "**%s** %s".formatted(Spread.format(speedUp.median()), speedUp.range());
     }
 }

@@ -10,7 +10,7 @@ import java.util.Locale;
 public record Spread(double median, double min, double max) {
 
     /** Returns the spread of a non-empty list. */
-    static Spread of(List<Double> values) {
+    public static Spread of(List<Double> values) {
         double[] sorted =
                 values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
         int middle = sorted.length / 2;

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.benchmarks.Benchmarks;
 import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Contender;
+import io.distsync.benchmarks.runner.Cost;
+import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Timeline;
+import io.distsync.benchmarks.runner.Trial;
 import java.io.StringReader;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
@@ -33,7 +40,31 @@ class FiguresPageTest {
 
     @Test
     void rowShowsTheBestSteadyPeerAndIgnoresTheWarmUp() {
-        assertThat(RATES.markdown()).isEqualTo("| Hot key | Redis | 6,000/s | late 1,000/s | **6** (4–9) | 2 |");
+        assertThat(RATES.steady().markdown()).isEqualTo("| Hot key | Redis | 6,000/s | late 1,000/s | **6** (4–9) |");
+    }
+
+    @Test
+    void freshJvmHasItsOwnBestPeer() {
+        assertThat(RATES.firstSeconds().markdown())
+                .isEqualTo("| Hot key | Redis | 200/s | early 500/s | **0.4** (0.2–0.6) |");
+    }
+
+    @Test
+    void fleetHasASpeedUpForEachPeerAndShowsFailures() {
+        assertThat(fleet().markdown().lines())
+                .containsExactly(
+                        "| One lock | distsync | 200/s | 12 ms | 2.5 |  |",
+                        "|  | fast | 400/s | 12 ms | 2.5 | **0.5** (0.5–0.5) |",
+                        "|  | slow | 50/s | 6,000 ms, 2 failed | 9 | **4** (4–4) |");
+    }
+
+    @Test
+    void everyFleetOfThePageExists() {
+        assertThat(Benchmarks.fleets(OptionalInt.empty(), Duration.ZERO))
+                .extracting(Comparison::name)
+                .doesNotHaveDuplicates()
+                .containsAll(FleetRuns.SINGLE_NODES)
+                .containsAll(FleetRuns.WARM_UP);
     }
 
     @Test
@@ -45,7 +76,7 @@ class FiguresPageTest {
                 List.of(Collections.nCopies(6, 400_000.0), Collections.nCopies(6, 100_000.0)));
 
         assertThat(new MeasuredRow(Row.named("listener"), times).markdown())
-                .isEqualTo("| Listener | Redis | 400 µs | script 100 µs | **0.25** (0.25–0.25) | 0.25 |");
+                .isEqualTo("| Listener | Redis | 400 µs | script 100 µs | **0.25** (0.25–0.25) |");
     }
 
     @Test
@@ -76,8 +107,26 @@ class FiguresPageTest {
 
     @Test
     void chartsAreWellFormed() throws Exception {
-        assertThat(count("circle", Charts.speedUps(List.of(RATES, RATES)))).isEqualTo(2);
-        assertThat(count("polyline", Charts.warmUp(RATES))).isEqualTo(2);
+        assertThat(count("rect", Charts.speedUps(List.of(RATES, RATES))))
+                .as("background and bars")
+                .isEqualTo(1 + 2);
+        assertThat(count("rect", Charts.byNodes(List.of(new Charts.Series("Redis", List.of(fleet(), fleet()))))))
+                .as("background, legend and bars")
+                .isEqualTo(1 + 2 + 8);
+    }
+
+    private static FleetRow fleet() {
+        List<Contender> contenders = Stream.of("distsync", "fast", "slow")
+                .map(name -> new Contender(name, fixture -> Trial.ofRate(List.of(), count -> {})))
+                .toList();
+        Cost low = new Cost(10, 25, 0, 3, 0, 12_300_000, List.of());
+        Cost high = new Cost(10, 90, 0, 3, 2, 6_000_000_000L, List.of());
+        return new FleetRow(
+                3,
+                new Figures(
+                        new Comparison("lock", "One lock", Metric.RATE, contenders),
+                        List.of(List.of(200.0), List.of(400.0), List.of(50.0)),
+                        List.of(low, low, high)));
     }
 
     private static int count(String element, String svg) throws Exception {

@@ -1,0 +1,98 @@
+package io.distsync.benchmarks.page;
+
+import io.distsync.benchmarks.Benchmarks;
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Figures;
+import io.distsync.benchmarks.runner.Rounds;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** Measures the fleets of the manual in this JVM, 1 ms from their stores. Each comparison belongs to one table. */
+final class FleetRuns {
+
+    static final List<Integer> TABLE_NODES = List.of(3, 30);
+
+    static final List<String> SINGLE_NODES = List.of(
+            "redis-single-thread",
+            "kafka-single-thread",
+            "postgres-single-thread",
+            "redis-topics",
+            "kafka-topics",
+            "postgres-topics",
+            "postgres-free-lock");
+
+    /** A delayed workload is too slow to get its code compiled, so these first run without a delay. */
+    static final List<String> WARM_UP =
+            List.of("redis-state", "postgres-state", "postgres-topics", "postgres-free-lock");
+
+    private static final List<Integer> CHART_NODES = List.of(1, 3, 10, 30);
+    private static final String POSTGRES_STATE = "postgres-state";
+    private static final String POSTGRES_LOCK = "postgres-lock";
+    private static final Duration DELAY = Duration.ofMillis(1);
+
+    private final Duration turn;
+    private final PrintStream out;
+    private boolean warm;
+
+    FleetRuns(Duration turn, PrintStream out) {
+        this.turn = turn;
+        this.out = out;
+    }
+
+    /** Each comparison of Kafka mode starts a broker, whose JVM needs a longer warm-up. */
+    List<FleetRow> singleNodes() {
+        return SINGLE_NODES.stream()
+                .map(name -> row(name, 1, new Rounds(name.startsWith("kafka") ? 15 : 4, 5, turn.dividedBy(2))))
+                .toList();
+    }
+
+    List<Charts.Series> states() {
+        return List.of(
+                new Charts.Series("Redis", rows("redis-state", CHART_NODES)),
+                new Charts.Series("PostgreSQL", rows(POSTGRES_STATE, CHART_NODES)));
+    }
+
+    List<FleetRow> locks() {
+        return rows(POSTGRES_LOCK, TABLE_NODES);
+    }
+
+    /** Measures what the other tables lack. That includes the state on Redis, which has 100 nodes here. */
+    List<Figures> others() {
+        return Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
+                .filter(comparison -> !SINGLE_NODES.contains(comparison.name()))
+                .filter(comparison -> !List.of(POSTGRES_STATE, POSTGRES_LOCK).contains(comparison.name()))
+                .map(comparison -> run(comparison, rounds()))
+                .toList();
+    }
+
+    private List<FleetRow> rows(String name, List<Integer> sizes) {
+        return sizes.stream().map(nodes -> row(name, nodes, rounds())).toList();
+    }
+
+    private FleetRow row(String name, int nodes, Rounds rounds) {
+        return new FleetRow(nodes, run(find(name, nodes, DELAY), rounds));
+    }
+
+    private Rounds rounds() {
+        return new Rounds(2, 3, turn);
+    }
+
+    private Figures run(Comparison comparison, Rounds rounds) {
+        if (!warm) {
+            WARM_UP.forEach(name -> rounds().run(find(name, 3, Duration.ZERO)));
+            warm = true;
+        }
+        Figures figures = rounds.run(comparison);
+        out.println(figures.costRows());
+        return figures;
+    }
+
+    private static Comparison find(String name, int nodes, Duration delay) {
+        return Benchmarks.fleets(OptionalInt.of(nodes), delay).stream()
+                .filter(comparison -> comparison.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}
