@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -111,7 +112,11 @@ public final class KafkaStore {
                         topic,
                         json -> afterSend.accept(producer.send(new ProducerRecord<>(topic, topic, json))));
                 return new Broadcast(
-                        state, listeners -> follow(fixture, consumer(broker, topic), listeners), broker, topic);
+                        state,
+                        listeners -> follow(
+                                fixture, consumer(broker, topic, ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS), listeners),
+                        broker,
+                        topic);
             };
         };
     }
@@ -130,10 +135,16 @@ public final class KafkaStore {
         }
     }
 
-    /** Returns a consumer that starts at the first record. */
-    private static KafkaConsumer<String, String> consumer(String broker, String topic) {
+    /** Returns a consumer that starts at the first record. Closing it may wait for a pending fetch. */
+    private static KafkaConsumer<String, String> consumer(String broker, String topic, int fetchWaitMillis) {
         KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", broker, "auto.offset.reset", "earliest"),
+                Map.of(
+                        "bootstrap.servers",
+                        broker,
+                        "auto.offset.reset",
+                        "earliest",
+                        "fetch.max.wait.ms",
+                        fetchWaitMillis),
                 new StringDeserializer(),
                 new StringDeserializer());
         consumer.assign(List.of(new TopicPartition(topic, 0)));
@@ -183,7 +194,7 @@ public final class KafkaStore {
         public void verify(long updates) {
             stored.verify(updates);
             BitSet counters = new BitSet();
-            try (KafkaConsumer<String, String> consumer = consumer(broker, kafkaTopic)) {
+            try (KafkaConsumer<String, String> consumer = consumer(broker, kafkaTopic, 1)) {
                 Checks.eventually("Kafka has every update", () -> {
                     consumer.poll(POLL)
                             .forEach(record -> counters.set(Math.toIntExact(
