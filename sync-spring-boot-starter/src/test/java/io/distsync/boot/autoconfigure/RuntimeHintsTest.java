@@ -149,6 +149,7 @@ class RuntimeHintsTest {
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
                         "BeanMethods org.springframework.core.MethodIntrospector.selectMethods",
+                        "MethodAnnotations org.springframework.util.ReflectionUtils.getDeclaredMethods",
                         "AnnotationUse org.springframework.core.MethodIntrospector.selectMethods",
                         "JobCall java.lang.reflect.Method.invoke",
                         "JobTarget org.springframework.util.ClassUtils.hasMethod",
