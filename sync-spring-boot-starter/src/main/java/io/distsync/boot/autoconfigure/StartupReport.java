@@ -32,10 +32,12 @@ final class StartupReport implements SmartInitializingSingleton {
         if (origin != StoreOrigin.TEST) {
             new IgnoredSettings(context, origin, mode)
                     .byReason()
-                    .forEach((reason, names) -> LogEvent.SETTINGS_IGNORED
-                            .on(log)
-                            .log("Ignoring {}, because {}", String.join(", ", names), reason));
+                    .forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
         }
+    }
+
+    static void reportIgnored(String names, String reason) {
+        LogEvent.SETTINGS_IGNORED.on(log).log("Ignoring {}, because {}", names, reason);
     }
 
     private String describe(StoreOrigin origin, SyncModeProvider mode) {

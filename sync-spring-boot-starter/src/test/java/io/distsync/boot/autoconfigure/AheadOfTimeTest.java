@@ -86,7 +86,7 @@ class AheadOfTimeTest {
                         "exists only in this process",
                         "Ignoring sync.prefix, because sync.mode is not set",
                         "Ignoring sync.mod, because distsync has no such setting",
-                        "Ignoring that sync.lock.shedlock.enabled is false, because it was true during AOT processing")
+                        "Ignoring sync.lock.shedlock.enabled, because it was true during AOT processing")
                 .doesNotContain("sync.retention", "sync.enabled");
     }
 

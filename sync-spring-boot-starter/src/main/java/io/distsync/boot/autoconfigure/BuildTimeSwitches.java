@@ -1,15 +1,13 @@
-package io.distsync.boot.internal;
+package io.distsync.boot.autoconfigure;
 
 import static java.util.Objects.requireNonNull;
 
 import io.distsync.boot.LiveProperties;
-import io.distsync.internal.log.LogEvent;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.lang.model.element.Modifier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.aot.generate.GeneratedClass;
 import org.springframework.aot.generate.GeneratedMethod;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContribution;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotProcessor;
@@ -22,9 +20,7 @@ import org.springframework.core.env.Environment;
  * Reports the switches that have changed since AOT processing, which has fixed the beans that they select. The generated code
  * holds the values of the build, so the report needs no bean and also covers a build with {@code sync.enabled=false}.
  */
-public final class BuildTimeSwitches implements BeanFactoryInitializationAotProcessor {
-
-    private static final Logger log = LoggerFactory.getLogger(BuildTimeSwitches.class);
+final class BuildTimeSwitches implements BeanFactoryInitializationAotProcessor {
 
     /** The switches that conditions read, with their defaults. The order keeps the generated code reproducible. */
     private static final Map<String, String> DEFAULTS = new TreeMap<>(Map.of(
@@ -47,8 +43,11 @@ public final class BuildTimeSwitches implements BeanFactoryInitializationAotProc
         }
         Environment environment = beans.getBean(Environment.class);
         return (context, code) -> {
-            GeneratedMethod check = code.getMethods().add("checkSyncSwitches", method -> {
-                method.addModifiers(Modifier.PRIVATE).addParameter(Environment.class, "environment");
+            GeneratedClass inThisPackage = context.getGeneratedClasses()
+                    .addForFeatureComponent(
+                            "Values", BuildTimeSwitches.class, type -> type.addModifiers(Modifier.PUBLIC));
+            GeneratedMethod check = inThisPackage.getMethods().add("check", method -> {
+                method.addModifiers(Modifier.PUBLIC, Modifier.STATIC).addParameter(Environment.class, "environment");
                 for (String name : DEFAULTS.keySet()) {
                     method.addStatement(
                             "$T.check(environment, $S, $S)", BuildTimeSwitches.class, name, valueOf(name, environment));
@@ -59,16 +58,13 @@ public final class BuildTimeSwitches implements BeanFactoryInitializationAotProc
     }
 
     /** Warns if a switch differs from its value at build time. The generated code calls this method. */
-    public static void check(Environment environment, String name, String built) {
+    static void check(Environment environment, String name, String built) {
         String current = valueOf(name, environment);
         if (!current.equals(built)) {
-            LogEvent.SETTINGS_IGNORED
-                    .on(log)
-                    .log(
-                            "Ignoring that {} is {}, because it was {} during AOT processing. Rebuild the application",
-                            name,
-                            current,
-                            built);
+            StartupReport.reportIgnored(
+                    name,
+                    "it was " + built + " during AOT processing, although it is " + current
+                            + " now. Rebuild the application");
         }
     }
 
