@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +43,7 @@ final class ConnectionPool {
         COMMON
     }
 
-    /** A call. The pool invokes exactly one of the methods, which must not throw. */
+    /** A call. Unless it is withdrawn, the pool invokes exactly one of the methods, which must not throw. */
     interface Borrower {
 
         /** Runs the call, and reports once whether the connection is still usable. */
@@ -140,6 +141,20 @@ final class ConnectionPool {
             }
         }
         borrower.fail(closed());
+    }
+
+    /** Removes the oldest common calls of a type that may still start. The caller becomes responsible for their outcomes. */
+    synchronized <B extends Borrower> List<B> withdraw(Class<B> type, int limit) {
+        List<B> withdrawn = new ArrayList<>();
+        long now = System.nanoTime();
+        for (Iterator<Request> requests = common.waiting.iterator(); requests.hasNext() && withdrawn.size() < limit; ) {
+            Request request = requests.next();
+            if (type.isInstance(request.borrower()) && now - request.deadline() <= 0) {
+                withdrawn.add(type.cast(request.borrower()));
+                requests.remove();
+            }
+        }
+        return withdrawn;
     }
 
     /** Returns whether other calls can proceed while one call blocks. */

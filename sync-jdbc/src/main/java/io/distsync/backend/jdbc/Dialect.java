@@ -53,6 +53,9 @@ interface Dialect {
      */
     record Read(@Nullable Page page, boolean reportUse, Map<String, Payload> staged) {}
 
+    /** A commit that a group {@linkplain CommitGroups#admits admits}, with the stored name of its topic. */
+    record Put(String topic, Commit commit) {}
+
     /** The outcome of the renewal of one lease. */
     enum Renewal {
         RENEWED,
@@ -124,6 +127,12 @@ interface Dialect {
 
     /** Evaluates a commit, and throws a {@link RejectedException} if the contract rejects it. */
     CommitResult commit(Connection connection, String topic, Commit commit, Locking locking) throws SQLException;
+
+    /**
+     * Applies puts to different topics in one transaction, and returns their results by topic. It never waits for a head, and
+     * may skip any put, which then has neither an effect nor a result. It skips the topics that have places. Needs layout 2.
+     */
+    Map<String, CommitResult> commitGroup(Connection connection, List<Put> puts, Locking locking) throws SQLException;
 
     History history(Connection connection, String topic, Version after, int limit) throws SQLException;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs the calls that lock the head of a topic, one at a time for each topic. A call waits only briefly for its lock, and then
@@ -22,8 +22,13 @@ final class HeadWriter {
         R run(Dialect dialect, Connection connection, Dialect.Locking locking) throws SQLException;
     }
 
+    /** Queues the first attempt of a call. */
+    interface Start<R> {
+        void submit(long deadline, Workers.Attempt<R> attempt);
+    }
+
     /** The wait on a connection that other calls may need. It covers the commits of other nodes. */
-    private static final Duration SHORT_WAIT = Duration.ofMillis(50);
+    static final Duration SHORT_WAIT = Duration.ofMillis(50);
 
     /** After this time, the caller learns that the call was not applied. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
@@ -44,17 +49,28 @@ final class HeadWriter {
     }
 
     <R> CompletableFuture<R> submit(String topic, String action, Workers.Effect effect, Call<R> call) {
-        long deadline = workers.deadline();
-        Function<Kind, CompletableFuture<R>> attempt = kind -> workers.submit(
-                kind, action, effect, deadline, (dialect, connection) -> call.run(dialect, connection, locking(kind)));
-        return lanes.submit(
-                topic,
-                () -> attempt.apply(Kind.COMMON)
-                        .exceptionallyCompose(failure ->
-                                isLocked(failure) ? awaitLock(attempt) : CompletableFuture.failedFuture(failure)));
+        return submit(
+                topic, action, effect, call, (deadline, first) -> workers.pool().submit(Kind.COMMON, deadline, first));
     }
 
-    private <R> CompletableFuture<R> awaitLock(Function<Kind, CompletableFuture<R>> attempt) {
+    <R> CompletableFuture<R> submit(String topic, String action, Workers.Effect effect, Call<R> call, Start<R> start) {
+        long deadline = workers.deadline();
+        Supplier<CompletableFuture<R>> blocking =
+                () -> workers.submit(Kind.BLOCKING, action, effect, deadline, withLocking(Kind.BLOCKING, call));
+        return lanes.submit(topic, () -> {
+            Workers.Attempt<R> first = workers.attempt(action, effect, withLocking(Kind.COMMON, call));
+            start.submit(deadline, first);
+            return first.result()
+                    .exceptionallyCompose(failure ->
+                            isLocked(failure) ? awaitLock(blocking) : CompletableFuture.failedFuture(failure));
+        });
+    }
+
+    private <R> Database.Call<R> withLocking(Kind kind, Call<R> call) {
+        return (dialect, connection) -> call.run(dialect, connection, locking(kind));
+    }
+
+    private <R> CompletableFuture<R> awaitLock(Supplier<CompletableFuture<R>> attempt) {
         lockedTopics.incrementAndGet();
         return repeatUntil(System.nanoTime() + LONG_WAIT.toNanos(), attempt).whenComplete((result, failure) -> {
             if (failure != null && isLocked(Lanes.cause(failure))) {
@@ -71,8 +87,8 @@ final class HeadWriter {
                 : Map.of();
     }
 
-    private <R> CompletableFuture<R> repeatUntil(long endNanos, Function<Kind, CompletableFuture<R>> attempt) {
-        return attempt.apply(Kind.BLOCKING)
+    private <R> CompletableFuture<R> repeatUntil(long endNanos, Supplier<CompletableFuture<R>> attempt) {
+        return attempt.get()
                 .exceptionallyCompose(failure -> isLocked(failure) && System.nanoTime() - endNanos < 0
                         ? repeatUntil(endNanos, attempt)
                         : CompletableFuture.failedFuture(failure));

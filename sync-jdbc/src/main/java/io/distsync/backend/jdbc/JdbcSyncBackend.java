@@ -71,6 +71,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Mover mover;
     private final Outbox outbox;
     private final JdbcTurns turns;
+    private final CommitGroups groups;
     private final Migration migration;
     private final Monitor monitor;
     private final BackgroundReads backgroundReads;
@@ -94,6 +95,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
         Sweeper sweeper = new Sweeper(workers, announcer, outbox, settings.secondLook(), this::expireAndRead);
         this.turns = new JdbcTurns(database, settings, workers, scheduler);
+        this.groups = new CommitGroups(database, workers, turns);
         this.migration = new Migration(database, workers, settings);
         this.monitor = new Monitor(database, watchdog, settings, workers, feeds, announcer, sweeper, turns, migration);
     }
@@ -244,15 +246,19 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private CompletableFuture<CommitResult> commitTo(String stored, Commit commit) {
         String action = "the commit to topic '" + commit.topic() + "'";
         boolean handsOver = turns.endsTurn(commit);
-        return writer.submit(
+        HeadWriter.Call<CommitResult> call = handsOver ? turns.handOver(stored, commit) : turns.commit(stored, commit);
+        CompletableFuture<CommitResult> reply = handsOver || !CommitGroups.admits(commit)
+                ? writer.submit(stored, action, Workers.Effect.WRITE, call)
+                : writer.submit(
                         stored,
                         action,
                         Workers.Effect.WRITE,
-                        handsOver ? turns.handOver(stored, commit) : turns.commit(stored, commit))
-                .thenApply(result -> {
-                    announcer.announce(stored, commit, result, handsOver);
-                    return result;
-                });
+                        call,
+                        (deadline, alone) -> groups.submit(new Dialect.Put(stored, commit), deadline, alone));
+        return reply.thenApply(result -> {
+            announcer.announce(stored, commit, result, handsOver);
+            return result;
+        });
     }
 
     @Override

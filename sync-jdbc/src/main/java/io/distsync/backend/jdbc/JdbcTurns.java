@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -132,6 +133,18 @@ final class JdbcTurns extends AbstractTurns {
         return (dialect, connection, locking) -> database.hasCurrentLayout()
                 ? record(commit, dialect.places().commit(connection, stored, commit, locking))
                 : dialect.commit(connection, stored, commit, locking);
+    }
+
+    /** Returns the call for a group of commits outside turns. */
+    Database.Call<Map<String, CommitResult>> commitGroup(List<Dialect.Put> puts) {
+        return (dialect, connection) -> {
+            Map<String, CommitResult> results =
+                    dialect.commitGroup(connection, puts, Dialect.Locking.waitingFor(HeadWriter.SHORT_WAIT));
+            puts.stream()
+                    .filter(put -> results.containsKey(put.topic()))
+                    .forEach(put -> recordContention(put.commit(), List.of()));
+            return results;
+        };
     }
 
     /** Returns the call for a commit that {@linkplain #endsTurn ends a turn}. It also announces the head to the other nodes. */

@@ -143,12 +143,16 @@ final class PostgresArguments {
 
     void options(TopicOptions options) throws SQLException {
         bigint(options.retention().changes()).bigint(options.retention().ageMillis());
-        if (options.idleMillis() > Long.MAX_VALUE / 2) { // adding the time would overflow
+        if (isNeverIdle(options)) {
             statement.setNull(++bound, Types.BIGINT);
         } else {
             bigint(options.idleMillis());
         }
         bool(options.logPayloads());
+    }
+
+    static boolean isNeverIdle(TopicOptions options) {
+        return options.idleMillis() > Long.MAX_VALUE / 2; // adding the time would overflow
     }
 
     private void checks(List<Check> checks) throws SQLException {

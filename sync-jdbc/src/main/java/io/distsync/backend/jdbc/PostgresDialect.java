@@ -95,6 +95,7 @@ final class PostgresDialect implements Dialect {
     private final String read;
     private final String expireAndRead;
     private final PostgresCommit commit;
+    private final String commitGroup;
     private final PlaceTable places;
     private final String history;
     private final String historyWithPayloads;
@@ -119,6 +120,7 @@ final class PostgresDialect implements Dialect {
         this.read = callOf("sync_read", 5);
         this.expireAndRead = callOf("sync_expire_and_read", 7);
         this.commit = new PostgresCommit(this, call -> call);
+        this.commitGroup = callOf("sync_commit_group", 9);
         this.places = new PostgresPlaces(this);
         this.history = callOf("sync_history", 4);
         this.historyWithPayloads = HISTORY_WITH_PAYLOADS.replace("{schema}", PostgresSchema.quote(schema));
@@ -169,6 +171,18 @@ final class PostgresDialect implements Dialect {
     public CommitResult commit(Connection connection, String topic, Commit request, Locking locking)
             throws SQLException {
         return commit.send(connection, topic, request, locking, arguments -> {}).result();
+    }
+
+    @Override
+    public Map<String, CommitResult> commitGroup(Connection connection, List<Put> puts, Locking locking)
+            throws SQLException {
+        PostgresGroup group = new PostgresGroup(puts);
+        return call(
+                connection,
+                commitGroup,
+                false,
+                arguments -> group.bind(arguments).millis(locking.timeout()),
+                group::read);
     }
 
     @Override

@@ -115,6 +115,12 @@ final class PostgresReplies {
                 : new CommitResult.Conflict(head, failed, page);
     }
 
+    /** Converts the row of a commit that has changes and no selection. */
+    static CommitResult committed(ResultSet row, Commit commit) throws SQLException {
+        LogRecord logged = logRecord(row, commit.request(), LogRecord.steps(commit), List.of());
+        return new CommitResult.Committed(version(row), logged.outcomes(), Page.NOTHING);
+    }
+
     /** Returns the message for an error that {@code sync_commit} has raised itself, or else {@code null}. */
     static @Nullable String rejection(ServerErrorMessage error, Commit commit, List<LogRecord.Step> steps) {
         String state = String.valueOf(error.getSQLState());

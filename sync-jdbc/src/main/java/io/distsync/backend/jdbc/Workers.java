@@ -59,6 +59,11 @@ final class Workers {
         return attempt.result;
     }
 
+    /** Returns an attempt that the caller must queue or run. */
+    <R> Attempt<R> attempt(String action, Effect effect, Database.Call<R> call) {
+        return new Attempt<>(action, effect, call);
+    }
+
     /** Makes one urgent attempt and waits for it. The call must be short, because renewals wait behind it. */
     <R> R run(String action, Effect effect, Database.Call<R> call) {
         try {
@@ -80,7 +85,8 @@ final class Workers {
                 && Database.isRolledBack(session, cause);
     }
 
-    private final class Attempt<R> implements ConnectionPool.Borrower {
+    /** One call and its outcome. */
+    final class Attempt<R> implements ConnectionPool.Borrower {
         private final CompletableFuture<R> result = new CompletableFuture<>();
         private final String action;
         private final Effect effect;
@@ -91,6 +97,10 @@ final class Workers {
             this.effect = effect;
             // Only a write has a large request. A read may need a long time for its reply.
             this.call = effect == Effect.WRITE ? watchdog.watch(call, this::abandon) : call;
+        }
+
+        CompletableFuture<R> result() {
+            return result;
         }
 
         @Override

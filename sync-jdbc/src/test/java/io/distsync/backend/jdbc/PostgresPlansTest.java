@@ -9,9 +9,11 @@ import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.Commit;
 import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
@@ -26,6 +28,8 @@ import io.distsync.testsupport.postgres.PostgresVersion;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +79,7 @@ class PostgresPlansTest {
     }
 
     @Test
-    void noStatementScansAfterSmallTablesWereAnalyzed() {
+    void noStatementScansAfterSmallTablesWereAnalyzed() throws SQLException {
         assertNoScan(PostgresServer.shared(), Analyzed.SMALL);
     }
 
@@ -83,7 +87,7 @@ class PostgresPlansTest {
     @ParameterizedTest
     @NullSource
     @EnumSource
-    void noStatementScansWithAnyStatistics(@Nullable PostgresVersion version) {
+    void noStatementScansWithAnyStatistics(@Nullable PostgresVersion version) throws SQLException {
         PostgresServer.Builder builder = PostgresServer.builder();
         try (PostgresServer server = (version == null ? builder : builder.version(version)).start()) {
             for (Analyzed analyzed : Analyzed.values()) {
@@ -92,13 +96,14 @@ class PostgresPlansTest {
         }
     }
 
-    private static void assertNoScan(PostgresServer server, Analyzed analyzed) {
+    private static void assertNoScan(PostgresServer server, Analyzed analyzed) throws SQLException {
         String database = server.createDatabase();
         try (JdbcSyncBackend backend = JdbcSyncBackend.builder(server.dataSource(database))
                         .connections(1)
                         .heartbeat(Duration.ofMillis(100))
                         .build();
-                SyncService service = SyncService.using(backend)) {
+                SyncService service = SyncService.using(backend);
+                Connection session = server.dataSource(database).getConnection()) {
             backend.connect();
             for (String table : List.of("sync_topic", "sync_entry", "sync_log", "sync_fence", "sync_place")) {
                 server.execute(database, "ALTER TABLE " + table + " SET (autovacuum_enabled = off)");
@@ -110,11 +115,13 @@ class PostgresPlansTest {
                 analyze(server, database);
             }
             work(service, backend, "before");
+            commitGroup(session, "before");
             server.execute(database, GROW);
             if (analyzed == Analyzed.LARGE) {
                 analyze(server, database);
             }
             work(service, backend, "after");
+            commitGroup(session, "after");
         }
         long rows = rowsRead(server, database);
         System.out.printf("%s, analyzed %s: %d rows read%n", server, analyzed, rows);
@@ -174,6 +181,26 @@ class PostgresPlansTest {
         await().until(() ->
                 backend.history("idle", Version.ABSENT, 1).toCompletableFuture().join() instanceof History.Changes log
                         && log.head().isAbsent());
+    }
+
+    /** A node forms a group only by chance, so a session of the test sends it. */
+    private static void commitGroup(Connection session, String round) throws SQLException {
+        Dialect dialect = new PostgresDialect("public", PostgresSchema.LAYOUT, Duration.ZERO, true, false);
+        Dialect.Locking locking = Dialect.Locking.waitingFor(Duration.ofMinutes(1));
+        List<Mutation> put = List.of(Mutation.put(round, Payload.ofInteger(1)));
+        await().until(
+                        () -> { // a group skips a head that a sweep holds
+                            Version head = dialect.expireAndRead(session, "map", Selection.none(), locking)
+                                    .head();
+                            dialect.commit(
+                                    session,
+                                    "map",
+                                    Commit.of("map", new RequestId(2, head.revision()), head, List.of(), put),
+                                    locking);
+                            Commit commit = Commit.of("map", new RequestId(3, head.revision()), head, List.of(), put);
+                            return dialect.commitGroup(session, List.of(new Dialect.Put("map", commit)), locking)
+                                    .containsKey("map");
+                        });
     }
 
     private static void administer(StoreAdmin admin, String round) {

@@ -80,6 +80,27 @@ final class RandomCommits {
                 headers);
     }
 
+    /** Returns a single put whose sender knows the head. */
+    Commit put() {
+        String key = key();
+        List<Check> checks = random.list(
+                0,
+                1,
+                () -> random.oneOf(
+                        () -> Check.versionIs(key, seen.getOrDefault(key, Version.ABSENT)),
+                        () -> Check.absent(key),
+                        this::check));
+        return new Commit(
+                topic,
+                new RequestId(sender, ++sequence),
+                head,
+                checks,
+                List.of(Mutation.put(key, payload(), lease())),
+                Selection.none(),
+                options,
+                random.list(0, 1, () -> random.map(1, () -> "h", () -> random.text(5))));
+    }
+
     /** Returns a commit that only reads. */
     Commit reading(Selection selection) {
         return new Commit(

@@ -1244,6 +1244,68 @@ BEGIN
         GROUP BY topic ORDER BY topic LIMIT p_limit;
 END $$;
 
+-- Groups of commits --------------------------------------------------------------------------------------------------
+
+-- Applies commits to different topics, each of which is one put without a lease. It skips a commit if its head is locked, or
+-- if sync_commit or sync_use_turn would do anything else than write the entry, the log and the head. A skipped commit has no
+-- effect and no row in the reply. The other rows are as in sync_reply, with the index of the commit (from 0).
+CREATE OR REPLACE FUNCTION sync_commit_group(
+    p_topics text[], p_keys bytea[], p_payloads bytea[], p_headers bytea[],
+    -- For each commit: the sender, the sequence and the digest; the known epoch and revision.
+    p_requests bigint[], p_known bigint[],
+    -- For each commit: the four options, with -1 for null; the expected version, or three times -1 without a check.
+    p_options bigint[], p_versions bigint[],
+    p_timeout integer)
+RETURNS TABLE (index integer, epoch bigint, revision bigint, link bigint, previous_link bigint, replaced bigint[], sums bigint[])
+LANGUAGE plpgsql AS $$
+#variable_conflict use_column
+DECLARE
+    v_begun       boolean := sync_begin(false, p_timeout);
+    -- The locks need a statement of their own, so that the next one sees all earlier commits of these topics.
+    v_locked      text[] := ARRAY(SELECT topic FROM sync_topic WHERE topic = ANY (p_topics) FOR NO KEY UPDATE SKIP LOCKED);
+    v_incarnation bigint := sync_incarnation();
+    v_now         bigint := sync_now();
+BEGIN
+    RETURN QUERY
+        WITH accepted AS MATERIALIZED (
+            SELECT c.*, head.epoch, head.revision + 1 AS revision, sync_random_link() + 1 AS link, head.link AS previous_link,
+                head.log_payloads, head.entries + num_nulls(entry.version) AS entries, coalesce(entry.version, '{0,0,0}') AS replaced
+            FROM unnest(p_topics, p_keys, p_payloads, p_headers) WITH ORDINALITY AS c (topic, key, payload, headers, i)
+            CROSS JOIN LATERAL (SELECT * FROM sync_topic WHERE topic = c.topic OFFSET 0) head
+            LEFT JOIN LATERAL (SELECT ARRAY[epoch, revision, link] AS version, lease FROM sync_entry
+                WHERE topic = c.topic AND key = c.key OFFSET 0) entry ON true
+            WHERE c.topic = ANY (v_locked) AND NOT sync_has_events(c.topic) AND head.loaded_parts IS NULL
+                AND head.incarnation = v_incarnation AND head.next_epoch = head.epoch
+                AND head.epoch >= (SELECT next_epoch FROM sync_topic WHERE topic = '')
+                AND p_known[2 * i - 1] = head.epoch AND head.epoch >= head.horizon
+                AND p_known[2 * i] BETWEEN head.base_revision AND head.revision
+                AND head.revision % 128 <> 127 -- sync_commit trims the log
+                AND p_options[4 * i - 3 : 4 * i]
+                    = ARRAY[head.retained_changes, head.retained_millis, coalesce(head.idle_millis, -1), head.log_payloads::integer]
+                AND entry.lease IS NULL -- a renewal may hold the row
+                AND p_versions[3 * i - 2 : 3 * i] IN (coalesce(entry.version, '{0,0,0}'), '{-1,-1,-1}')
+                AND NOT EXISTS (SELECT FROM sync_log
+                    WHERE sender = p_requests[3 * i - 2] AND sequence = p_requests[3 * i - 1] AND digest IS NOT NULL OFFSET 0)
+                AND NOT EXISTS (SELECT FROM sync_queue(c.topic, v_now) OFFSET 0)),
+        moved AS ( -- the plan of a join could scan all topics
+            UPDATE sync_topic t
+            SET (revision, link, entries) = (SELECT revision, link, entries FROM accepted WHERE topic = t.topic), used_at = v_now
+            WHERE topic = ANY (ARRAY(SELECT topic FROM accepted))),
+        stored AS (
+            INSERT INTO sync_entry (topic, key, epoch, revision, link, payload)
+                SELECT topic, key, epoch, revision, link, payload FROM accepted
+            ON CONFLICT (topic, key) DO UPDATE
+                SET epoch = excluded.epoch, revision = excluded.revision, link = excluded.link, payload = excluded.payload),
+        logged AS (
+            INSERT INTO sync_log
+                SELECT topic, revision, epoch, link, epoch, previous_link,
+                    p_requests[3 * i - 2], p_requests[3 * i - 1], p_requests[3 * i], v_now,
+                    CASE WHEN log_payloads THEN length(payload) ELSE 0 END, 'p', ARRAY[key], replaced, '{}', headers,
+                    CASE WHEN log_payloads THEN ARRAY[payload] END
+                FROM accepted)
+        SELECT i::integer - 1, epoch, revision, link, previous_link, replaced, '{}'::bigint[] FROM accepted;
+END $$;
+
 -- Completion ---------------------------------------------------------------------------------------------------------
 
 -- Gives each new table the owner and the privileges of sync_topic, and each new function those of sync_commit. Default
@@ -1270,7 +1332,7 @@ BEGIN
             'sync_close_gate', 'sync_claim_area', 'sync_start_staging', 'sync_lock_stream',
             'sync_try_streams', 'sync_guard_streams', 'sync_share_fence', 'sync_read_staged', 'sync_open_stream',
             'sync_stage', 'sync_is_staged', 'sync_end_staging', 'sync_staged_keys', 'sync_move_rows', 'sync_move',
-            'sync_move_all', 'sync_move_some', 'sync_staged_topics', 'sync_prepare_snapshot')
+            'sync_move_all', 'sync_move_some', 'sync_staged_topics', 'sync_prepare_snapshot', 'sync_commit_group')
             AND coalesce(p.proargnames[1] IN ('p_topic', 'p_topics'), p.pronargs = 0) -- not an overload of the application
     LOOP
         IF added.owner <> added.wanted_owner THEN
@@ -1298,7 +1360,7 @@ BEGIN
         'sync_await_places', 'sync_replace_marker',
         'sync_start_staging', 'sync_read_staged', 'sync_open_stream', 'sync_stage', 'sync_is_staged', 'sync_end_staging',
         'sync_move_some', 'sync_staged_topics', 'sync_prepare_snapshot', 'sync_lock', 'sync_read', 'sync_expire_and_read',
-        'sync_commit', 'sync_heartbeat', 'sync_sweep', 'sync_load', 'sync_list_topics']
+        'sync_commit', 'sync_heartbeat', 'sync_sweep', 'sync_load', 'sync_list_topics', 'sync_commit_group']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);

@@ -21,6 +21,7 @@ BEGIN
         @.sync_commit(text, bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint, boolean, text, bytea[],
             bigint[], text, bytea[], bytea[], bigint[], bytea, integer, text, bytea[], bigint[], bytea[], bytea, bytea,
             integer, boolean, integer),
+        @.sync_commit_group(text[], bytea[], bytea[], bytea[], bigint[], bigint[], bigint[], bigint[], integer),
         @.sync_commit_update(text, bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint, boolean, bigint, bytea,
             bigint[], bytea, bytea, text, integer),
         @.sync_delete_evictions(bigint[]),
