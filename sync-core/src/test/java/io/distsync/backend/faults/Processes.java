@@ -93,6 +93,8 @@ public final class Processes implements AutoCloseable {
                 if (line.startsWith(REPORT_PREFIX)) {
                     String[] words = line.substring(REPORT_PREFIX.length()).split(" ", 3);
                     receiver.accept(new Report(process.pid(), words[0], words[1], words[2]));
+                } else if (line.startsWith("Exception in thread")) {
+                    log.warn("Process {}: {}", process.pid(), line);
                 } else {
                     log.debug("Process {}: {}", process.pid(), line);
                 }

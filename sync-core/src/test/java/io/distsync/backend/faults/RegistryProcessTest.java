@@ -59,6 +59,9 @@ class RegistryProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEASE = InstanceProcess.LEASE;
 
+    /** Several JVMs that start together on a busy machine can need more than {@link #TIMEOUT} before they connect. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
     /** The delay that a busy machine may add to a guaranteed time limit. */
     private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
@@ -311,6 +314,9 @@ class RegistryProcessTest {
             long pid = processes.launch(InstanceProcess.class, servers.arguments(id, jobs.getOrDefault(id, "")));
             alive.put(id, pid);
             running.put(pid, id);
+        }
+        for (String id : ids) {
+            Report unused = processes.await(Objects.requireNonNull(alive.get(id)), id, START_TIMEOUT);
         }
         awaitListed();
     }
