@@ -128,7 +128,7 @@ final class CommitGroups {
 
         private void sendAlone() {
             try {
-                workers.pool().submit(Kind.COMMON, deadline, alone);
+                workers.pool().resubmit(deadline, alone);
             } catch (OutOfMemoryError e) { // the call is queued, and the other members still need their outcomes
                 log.debug("The pool could not start a thread", e);
             }

@@ -72,6 +72,15 @@ final class ConnectionPool {
         int startable() {
             return Math.min(waiting.size(), width - running);
         }
+
+        void insertByDeadline(Request request) {
+            Deque<Request> earlier = new ArrayDeque<>();
+            while (!waiting.isEmpty() && waiting.element().deadline() - request.deadline() <= 0) {
+                earlier.push(waiting.remove());
+            }
+            waiting.push(request);
+            earlier.forEach(waiting::push);
+        }
     }
 
     /** A firewall or the server may have dropped a connection that was idle for this long. */
@@ -133,14 +142,23 @@ final class ConnectionPool {
 
     /** Queues a call that must not start after the deadline, which is a {@link System#nanoTime()}. */
     void submit(Kind kind, long deadline, Borrower borrower) {
+        queue(new Request(kind, borrower, System.nanoTime(), deadline), line(kind).waiting::add);
+    }
+
+    /** Queues a common call that has waited before, ahead of the calls with a later deadline. */
+    void resubmit(long deadline, Borrower borrower) {
+        queue(new Request(Kind.COMMON, borrower, System.nanoTime(), deadline), common::insertByDeadline);
+    }
+
+    private void queue(Request request, Consumer<Request> insertion) {
         synchronized (this) {
             if (!shutDown) {
-                line(kind).waiting.add(new Request(kind, borrower, System.nanoTime(), deadline));
+                insertion.accept(request);
                 dispatch();
                 return;
             }
         }
-        borrower.fail(closed());
+        request.borrower().fail(closed());
     }
 
     /** Removes the oldest common calls of a type that may still start. The caller becomes responsible for their outcomes. */

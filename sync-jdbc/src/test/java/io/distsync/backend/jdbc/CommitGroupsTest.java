@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -141,21 +142,46 @@ class CommitGroupsTest {
 
     @Test
     void aGroupDoesNotTakeACallAfterItsDeadline() {
+        withoutConnection(workers -> {
+            var late =
+                    workers.submit("late", Workers.Effect.NONE, System.nanoTime() - 1, (dialect, connection) -> true);
+            var timely = workers.submit("timely", Workers.Effect.NONE, (dialect, connection) -> true);
+
+            assertThat(workers.pool().withdraw(ConnectionPool.Borrower.class, 2))
+                    .hasSize(1);
+            workers.pool().shutDown();
+
+            assertFails(late, ServiceClosedException.class);
+            assertThat(timely).isNotDone();
+        });
+    }
+
+    @Test
+    void aSkippedCallReturnsToItsPlaceInTheQueue() {
+        withoutConnection(workers -> {
+            List<ConnectionPool.Borrower> calls = Stream.<ConnectionPool.Borrower>generate(
+                            () -> workers.attempt("call", Workers.Effect.NONE, (dialect, connection) -> true))
+                    .limit(4)
+                    .toList();
+            long deadline = workers.deadline();
+            IntStream.of(0, 1, 3)
+                    .forEach(i -> workers.pool().submit(ConnectionPool.Kind.COMMON, deadline + i, calls.get(i)));
+
+            workers.pool().resubmit(deadline + 2, calls.get(2));
+
+            assertThat(workers.pool().withdraw(ConnectionPool.Borrower.class, 4))
+                    .isEqualTo(calls);
+            workers.pool().shutDown();
+        });
+    }
+
+    private void withoutConnection(Consumer<Workers> test) {
         JdbcSettings settings = new JdbcSettings("", store.schema(), false, 1, BOUND, BOUND, BOUND, false, null, 1);
         Database database = new Database(PostgresServer.dataSource(proxy.port(), DATABASE), settings);
         proxy.hold();
         try (Scheduler scheduler = Scheduler.threaded("timer")) {
             ConnectionPool pool = new ConnectionPool(database, scheduler, settings);
-            Workers workers = new Workers(pool, new Watchdog(database, scheduler, BOUND), BOUND);
-            var late =
-                    workers.submit("late", Workers.Effect.NONE, System.nanoTime() - 1, (dialect, connection) -> true);
-            var timely = workers.submit("timely", Workers.Effect.NONE, (dialect, connection) -> true);
-
-            assertThat(pool.withdraw(ConnectionPool.Borrower.class, 2)).hasSize(1);
-            pool.shutDown();
-
-            assertFails(late, ServiceClosedException.class);
-            assertThat(timely).isNotDone();
+            test.accept(new Workers(pool, new Watchdog(database, scheduler, BOUND), BOUND));
         } finally {
             database.close();
         }
