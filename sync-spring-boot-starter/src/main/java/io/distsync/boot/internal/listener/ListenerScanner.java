@@ -18,6 +18,7 @@ import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.annotation.MergedAnnotations;
 
 /**
  * Finds the {@link SyncListener} methods of the context after all singletons are created. The scan inspects classes
@@ -67,6 +68,7 @@ final class ListenerScanner implements SmartInitializingSingleton {
             checkStateListener(topic, signature);
         }
         checkScope(beanName, location);
+        checkSingleAnnotation(method, location);
         uncalled.registered(beanName, method);
         String id = attributes.id();
         listeners.add(
@@ -79,6 +81,15 @@ final class ListenerScanner implements SmartInitializingSingleton {
                         errorHandler(attributes, annotation.errorHandling(), location),
                         attributes.autoStartup()),
                 location);
+    }
+
+    private static void checkSingleAnnotation(Method method, String location) {
+        if (MergedAnnotations.from(method).stream(SyncListener.class).count() > 1) {
+            UncalledListeners.report(
+                    location,
+                    "is called for only one of its listener annotations",
+                    "Declare a method for each annotation");
+        }
     }
 
     private static void checkMapListener(String prefix, String location) {

@@ -12,10 +12,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -50,6 +53,13 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
             assertThat(received(context).next()).isEqualTo("composed 1");
             assertThat(registry(context).ids()).containsExactly("my-id");
         });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void secondAnnotationIsReported(CapturedOutput output) {
+        runner.withBean(AnnotatedTwice.class)
+                .run(context -> assertThat(output).contains("AnnotatedTwice", "only one of its listener annotations"));
     }
 
     @Test
@@ -303,5 +313,12 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
                 }
             };
         }
+    }
+
+    static class AnnotatedTwice {
+
+        @MyListener(name = "second")
+        @SyncListener(topic = "other")
+        void changed(AppState state) {}
     }
 }
