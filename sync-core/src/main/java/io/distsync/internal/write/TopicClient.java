@@ -178,7 +178,8 @@ final class TopicClient<T> {
             text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
         } else if (since == null && delayedByContention) {
             text.append(" because of contention: the call had to wait for other nodes or transactions that write the")
-                    .append(" same entry. Look for long transactions, slow update functions and paused processes,")
+                    .append(
+                            " same entry. Look for long transactions, slow update functions, paused processes and slow connections,")
                     .append(" or spread the state over more keys");
         }
         return text.toString();
