@@ -47,7 +47,10 @@ public interface DistributedSync<T> extends AutoCloseable {
         return onChange(Delivery.EVERY, listener::accept);
     }
 
-    /** Calls the listener with the current state, if any, and then with the changes that the delivery mode selects. */
+    /**
+     * Calls the listener with the current state, if any, and then with the changes that the delivery mode selects. With {@link
+     * Delivery#EVERY}, this method waits for the view as {@link #get} does, so the listener receives each change after its return.
+     */
     Subscription onChange(Delivery delivery, SyncListenerCallbacks<T> callbacks);
 
     /**

@@ -30,7 +30,10 @@ public interface MapReplica<V> extends AutoCloseable {
     /** Returns whether the replica is current. */
     FeedStatus status();
 
-    /** Calls the listener with a snapshot of the entries, and then with every change. */
+    /**
+     * Calls the listener with a snapshot of the entries, and then with every change. This method waits for the replica as the first
+     * read does, so the listener receives each change after its return.
+     */
     Subscription onChange(MapListener<V> listener);
 
     /** Closes this handle with its listeners. Closing the last handle releases the local copy. */

@@ -174,7 +174,8 @@ public interface SyncMap<V> extends AutoCloseable {
 
     /**
      * Delivers the changes in the scope after a position to the listener. {@link Version#ABSENT} starts with a
-     * snapshot, or at the beginning of the log in the log scope.
+     * snapshot, or at the beginning of the log in the log scope. This method does not wait, so the snapshot can include
+     * commits that follow its return.
      */
     Subscription follow(Scope scope, Version after, MapListener<V> listener);
 

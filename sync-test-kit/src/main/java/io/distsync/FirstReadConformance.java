@@ -43,6 +43,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -261,6 +264,27 @@ public abstract class FirstReadConformance extends RecipeConformance {
     }
 
     @Test
+    @DisplayName("F31: a new listener of a state receives each change after its registration")
+    void stateListener() {
+        Topic<String> topic = Topic.of(name, String.class);
+        assertReceivesLaterChanges(
+                received -> reader.sync(topic).onChange(state -> received.add(state.value())),
+                value -> writer.send(topic, value));
+    }
+
+    @Test
+    @DisplayName("F31: a new listener of a replica receives each change after its registration")
+    void replicaListener() {
+        Topic<String> topic = Topic.of(name, String.class);
+        assertReceivesLaterChanges(
+                received -> reader.map(topic)
+                        .replica()
+                        .onChange(changes -> changes.forEach(
+                                change -> received.add(change.versioned().value()))),
+                value -> writer.map(topic).put("key", value));
+    }
+
+    @Test
     @DisplayName("F28: closing a recipe ends the first read of its view")
     void closing() {
         List<CompletableFuture<?>> reads;
@@ -278,6 +302,17 @@ public abstract class FirstReadConformance extends RecipeConformance {
             assertThat(reads).noneMatch(CompletableFuture::isDone);
         }
         assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(BOUND));
+    }
+
+    private void assertReceivesLaterChanges(Function<List<String>, Subscription> register, Consumer<String> write) {
+        List<String> received = new CopyOnWriteArrayList<>();
+        List<String> values = List.of("a", "b", "c");
+        CompletableFuture<Void> written = start(() -> register.apply(received)).thenRun(() -> values.forEach(write));
+
+        replies.complete(null);
+
+        assertThat(written).succeedsWithin(BOUND);
+        eventually().untilAsserted(() -> assertThat(received).isEqualTo(values));
     }
 
     private <T> void assertFirstReads(T expected, List<Supplier<T>> reads) {

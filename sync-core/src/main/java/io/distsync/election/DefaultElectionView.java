@@ -70,7 +70,7 @@ final class DefaultElectionView implements ElectionView {
     }
 
     /** Forwards changes of the leader entry. Calls never overlap, so the fields need no lock. */
-    private static final class LeaderListener implements MapListener<StoredCandidate> {
+    private static final class LeaderListener implements MapListener<StoredCandidate>, FirstLoad.NonBlockingListener {
 
         private final Consumer<Optional<Leader>> listener;
         private Optional<Leader> lastDelivered = Optional.empty();

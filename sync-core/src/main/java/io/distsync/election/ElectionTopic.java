@@ -187,7 +187,7 @@ final class ElectionTopic {
         }
     }
 
-    private final class ReplicaListener implements MapListener<StoredCandidate> {
+    private final class ReplicaListener implements MapListener<StoredCandidate>, FirstLoad.NonBlockingListener {
 
         @Override
         public void onSnapshot(List<MapEntry<StoredCandidate>> snapshot, Version head) {

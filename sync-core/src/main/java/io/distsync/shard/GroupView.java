@@ -40,7 +40,7 @@ final class GroupView implements ShardView {
 
     /** Subscribes until the view closes. The callback runs in the mailbox after each snapshot and each commit. */
     void start(Runnable onChange) {
-        var unused = replica.onChange(new MapListener<>() {
+        class Feed implements MapListener<StoredGroupEntry>, FirstLoad.NonBlockingListener {
             @Override
             public void onSnapshot(List<MapEntry<StoredGroupEntry>> entries, Version head) {
                 mailbox.post(() -> {
@@ -57,7 +57,8 @@ final class GroupView implements ShardView {
                     onChange.run();
                 });
             }
-        });
+        }
+        var unused = replica.onChange(new Feed());
     }
 
     private void apply(MapChange<StoredGroupEntry> change) {

@@ -65,7 +65,8 @@ import java.lang.annotation.Target;
  *
  * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
- * to start or stop a listener manually.
+ * to start or stop a listener manually. A start waits for the stored state, at most for {@code sync.timeout}, so that the method
+ * receives each later change.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A view waits once: after the timeout, or after a read has found the store unreachable, no read waits again. A read on an
  * event loop or on an interrupted thread returns immediately, and other threads still wait.
+ *
+ * <p>The registration of a listener waits in the same way, because the first contents hide all earlier changes. It does not use up
+ * the wait of the first read.
  */
 public final class FirstLoad {
 
@@ -51,9 +55,16 @@ public final class FirstLoad {
         FirstLoad firstLoad();
     }
 
+    /** A listener of the library, whose registration does not wait. */
+    public interface NonBlockingListener {
+
+        /** Receives the first load of the view, for which the owner of the listener may wait later. */
+        default void registered(FirstLoad load) {}
+    }
+
     /** The reasons for a read of a view that has not loaded. */
     private enum Reason {
-        EVENT_LOOP("an event loop must not wait. Open the view asynchronously, and read it when the future completes"),
+        EVENT_LOOP("an event loop must not wait. Open the view asynchronously, and use it when the future completes"),
         NOT_RUNNING(
                 "it is not started, is stopped or has failed. Check its status, or read it when whenLoaded() completes"),
         INTERRUPTED("the thread was interrupted"),
@@ -67,9 +78,13 @@ public final class FirstLoad {
         Reason(String explanation) {
             this.explanation = explanation;
         }
+
+        boolean appliesToAllThreads() {
+            return this == UNREACHABLE || this == TIMEOUT;
+        }
     }
 
-    private record Report(Reason reason, String kind, String name) {}
+    private record Report(LogEvent event, Reason reason, String kind, String name) {}
 
     /** The reports of each service, which its dispatcher identifies. An application may open a view for each request. */
     private static final Map<Dispatcher, Set<Report>> REPORTS = Collections.synchronizedMap(new WeakHashMap<>());
@@ -79,6 +94,7 @@ public final class FirstLoad {
     private final String name;
 
     private volatile boolean waitIsOver;
+    private volatile boolean listenerWaitIsOver;
     private volatile boolean loaded;
     private boolean closed;
     private boolean reported;
@@ -173,18 +189,36 @@ public final class FirstLoad {
 
     /** Waits for several views of one service within one timeout. */
     public static void awaitAll(List<FirstLoad> loads) {
+        withinOneTimeout(loads, (load, deadline) -> load.awaitOrReport(() -> true, deadline));
+    }
+
+    /** Waits until a new listener is certain to receive each later change, or logs that it starts late. */
+    public void awaitForListener(Object listener) {
+        if (listener instanceof NonBlockingListener own) {
+            own.registered(this);
+        } else {
+            awaitAllForListeners(List.of(this));
+        }
+    }
+
+    /** Waits for the new listeners of several views of one service within one timeout. */
+    public static void awaitAllForListeners(List<FirstLoad> loads) {
+        withinOneTimeout(loads, FirstLoad::awaitOrReportLateListener);
+    }
+
+    private static void withinOneTimeout(List<FirstLoad> loads, BiConsumer<FirstLoad, Deadline> wait) {
         Deadline shared = null;
         for (FirstLoad load : loads) {
             if (!load.waitIsOver) {
                 shared = shared == null ? load.new Deadline() : shared;
-                load.awaitOrReport(() -> true, shared);
+                wait.accept(load, shared);
             }
         }
     }
 
     private void awaitOrReport(BooleanSupplier running, Deadline deadline) {
-        Reason reason = EventLoops.includes(Thread.currentThread()) ? Reason.EVENT_LOOP : block(running, deadline);
-        if (reason != null && giveUp(reason) && isNew(new Report(reason, kind, name))) {
+        Reason reason = block(running, deadline);
+        if (reason != null && giveUp(reason) && isNew(new Report(LogEvent.VIEW_NOT_LOADED, reason, kind, name))) {
             LogEvent.VIEW_NOT_LOADED
                     .on(log)
                     .log(
@@ -194,8 +228,29 @@ public final class FirstLoad {
         }
     }
 
+    private void awaitOrReportLateListener(Deadline deadline) {
+        Reason reason = listenerWaitIsOver ? null : block(() -> true, deadline);
+        if (reason == null) {
+            return;
+        }
+        if (reason.appliesToAllThreads()) {
+            listenerWaitIsOver = true;
+        }
+        if (isNew(new Report(LogEvent.LISTENER_STARTS_LATE, reason, kind, name))) {
+            LogEvent.LISTENER_STARTS_LATE
+                    .on(log)
+                    .log(
+                            "A listener of {} starts when its view has loaded, and skips the changes until then: {}",
+                            describe(),
+                            reason.explanation);
+        }
+    }
+
     /** Returns why this thread stopped waiting, or {@code null} if the wait is over. */
     private @Nullable Reason block(BooleanSupplier running, Deadline deadline) {
+        if (EventLoops.includes(Thread.currentThread())) {
+            return Reason.EVENT_LOOP;
+        }
         CompletableFuture<Void> end = whenEnded();
         while (!waitIsOver) {
             if (!running.getAsBoolean()) {
@@ -228,7 +283,7 @@ public final class FirstLoad {
     private synchronized boolean giveUp(Reason reason) {
         boolean first = !waitIsOver && !reported;
         reported = true;
-        if (reason == Reason.UNREACHABLE || reason == Reason.TIMEOUT) {
+        if (reason.appliesToAllThreads()) {
             waitIsOver = true;
         }
         return first;
@@ -238,7 +293,7 @@ public final class FirstLoad {
         Set<Report> earlier = REPORTS.computeIfAbsent(context.dispatcher(), service -> new HashSet<>());
         synchronized (earlier) {
             long alike = earlier.stream()
-                    .filter(each -> each.reason == report.reason)
+                    .filter(each -> each.event == report.event && each.reason == report.reason)
                     .count();
             return alike < MAX_REPORTED_VIEWS && earlier.add(report);
         }

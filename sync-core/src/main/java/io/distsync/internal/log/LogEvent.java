@@ -31,6 +31,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.view.not_loaded",
             Level.WARN,
             "a read could not wait for the first load of its view; the line gives the reason"),
+    LISTENER_STARTS_LATE(
+            "sync.listener.starts_late",
+            Level.INFO,
+            "a new listener could not wait for the first load of its view; the line gives the reason"),
     VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
     TYPE_MUTABLE("sync.type.mutable", Level.WARN, "local mode cannot copy a mutable value, so all callers share it"),
     TYPE_CONVERTED(

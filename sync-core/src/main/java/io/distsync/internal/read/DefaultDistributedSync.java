@@ -106,9 +106,11 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         String name = callbacks.name();
         replica.expectState(name);
         if (delivery == Delivery.EVERY) {
-            return register(replica.listeners()
+            Subscription subscription = register(replica.listeners()
                     .addReader(start -> new EveryListener<>(
                             replica.listeners(), start, callbacks, format.givenName(), name, context)));
+            firstLoad.awaitForListener(callbacks);
+            return subscription;
         }
         return register(replica.listeners()
                 .addWatcher(seen ->

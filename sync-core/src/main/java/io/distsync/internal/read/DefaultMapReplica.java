@@ -81,6 +81,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
         if (closedAt != null) {
             end(task);
         }
+        replica.firstLoad().awaitForListener(listener);
         return () -> end(task);
     }
 

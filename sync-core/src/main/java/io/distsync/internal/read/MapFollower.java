@@ -10,6 +10,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.context.UndecodableValues;
@@ -41,6 +42,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
     private final PayloadDemand demand;
+    private final FirstLoad firstLoad;
     private List<MapItem.Stored<V>> snapshotEntries = new ArrayList<>();
     private List<Throwable> snapshotErrors = new ArrayList<>(0);
     private Set<String> undecodableKeys = new HashSet<>(0);
@@ -75,6 +77,10 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
                 this::recoverFromOverflow,
                 context);
         items.addReader(task, cursor);
+        this.firstLoad = new FirstLoad(context, "topic", format.givenName());
+        if (listener instanceof FirstLoad.NonBlockingListener own) {
+            own.registered(firstLoad);
+        }
     }
 
     void start(Version after) {
@@ -135,6 +141,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         }
         items.publish(new MapItem.Snapshot<>(snapshotEntries, undecodableKeys, position));
         clearSnapshot();
+        firstLoad.loaded();
     }
 
     private void clearSnapshot() {
@@ -191,6 +198,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         if (toClose != null) {
             toClose.close();
         }
+        firstLoad.close();
         task.close();
         onClose.accept(this);
     }

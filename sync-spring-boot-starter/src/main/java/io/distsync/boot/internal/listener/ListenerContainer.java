@@ -13,10 +13,12 @@ import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,6 +84,11 @@ final class ListenerContainer<T> {
         }
     }
 
+    /** Returns the load after which the method receives each change. Empty if it is stopped, or receives only the latest state. */
+    Optional<FirstLoad> firstLoad() {
+        return Optional.ofNullable(current.get()).map(run -> run.firstLoad);
+    }
+
     private Run open(SyncService service) {
         try {
             return target.signature().isForMap() ? new MapRun(service.map(topic)) : new StateRun(service.sync(topic));
@@ -106,13 +113,19 @@ final class ListenerContainer<T> {
     }
 
     /** The subscription between one start and the next stop. The public methods serve both kinds of listener. */
-    abstract class Run {
+    abstract class Run implements FirstLoad.NonBlockingListener {
 
         volatile boolean muted;
+        volatile @Nullable FirstLoad firstLoad;
 
         abstract void subscribe();
 
         abstract void unsubscribe();
+
+        @Override
+        public void registered(FirstLoad load) {
+            firstLoad = load;
+        }
 
         void begin() {
             try {

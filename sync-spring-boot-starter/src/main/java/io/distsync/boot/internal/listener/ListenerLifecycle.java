@@ -34,11 +34,9 @@ public final class ListenerLifecycle implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
-        for (ListenerContainer<?> container : listeners.localContainers()) {
-            if (container.autoStartup()) {
-                listeners.start(container.id());
-            }
-        }
+        listeners.startAll(listeners.localContainers().stream()
+                .filter(ListenerContainer::autoStartup)
+                .toList());
     }
 
     /** Stops all listeners and waits for calls in progress. */

@@ -3,7 +3,9 @@ package io.distsync.boot.internal.listener;
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.internal.context.FirstLoad;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,8 +64,16 @@ final class ListenerRegistry implements SyncListenerRegistry {
         if (container == null) {
             requireInParent(id).start(id);
         } else {
-            container.start(service);
+            startAll(List.of(container));
         }
+    }
+
+    /** Starts the listeners, and waits within one timeout until they are certain to receive each later change. */
+    void startAll(List<ListenerContainer<?>> starting) {
+        starting.forEach(container -> container.start(service));
+        FirstLoad.awaitAllForListeners(starting.stream()
+                .flatMap(container -> container.firstLoad().stream())
+                .toList());
     }
 
     @Override
