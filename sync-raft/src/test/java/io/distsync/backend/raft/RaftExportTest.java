@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,10 @@ class RaftExportTest {
     @DisplayName("A19: an export has the time of the member's last write, and never replaces a file")
     void exportHasTheTimeOfTheLastWrite() throws IOException {
         try (TestCluster cluster = new TestCluster("a").startAll()) {
-            Instant beforeTheWrite = TimeSource.system().instant();
+            // The clock of the file system lags behind the system clock by up to one tick.
+            Instant beforeTheWrite = Files.getLastModifiedTime(Files.createFile(file().resolveSibling("marker")))
+                    .toInstant()
+                    .truncatedTo(ChronoUnit.MILLIS);
             put(cluster.member("a"), "key", "1");
             crashAfterLastProposal(cluster);
             Instant stopped = TimeSource.system().instant();
