@@ -136,7 +136,7 @@ abstract class EntryConformance {
             assertThat(map.replica().get("key")).isEqualTo(map.get("key"));
         }
         try (SyncMap<Counter> map = node.map(topic)) {
-            assertThat(join(map.syncAsync("key")).status().isCurrent()).isTrue();
+            assertThat(join(map.syncAsync("key")).get()).isEqualTo(TWO);
             assertThat(join(map.replicaAsync()).entries()).containsOnlyKeys("", "key");
         }
         node.send(topic, TWO);

@@ -264,6 +264,18 @@ public abstract class FirstReadConformance extends RecipeConformance {
     }
 
     @Test
+    @DisplayName("F28: the future of a handle on an entry completes only after the first load")
+    void entryHandle() {
+        Topic<String> topic = Topic.of(name, String.class);
+        writer.map(topic).put("key", "stored");
+
+        CompletableFuture<DistributedSync<String>> opening = reader.map(topic).syncAsync("key");
+
+        assertThat(opening).isNotDone();
+        assertFirstReads("stored", List.of(() -> opening.join().get()));
+    }
+
+    @Test
     @DisplayName("F31: a new listener of a state receives each change after its registration")
     void stateListener() {
         Topic<String> topic = Topic.of(name, String.class);
