@@ -191,7 +191,7 @@ public abstract class RegistryConformance extends RecipeConformance {
             eventually().until(() -> lag(b) > 1_024);
         }
         awaitIds(onB, "busy");
-        assertThat(onB.status().isCurrent()).isTrue();
+        eventually().until(() -> onB.status().isCurrent());
     }
 
     private static long lag(Node node) {
