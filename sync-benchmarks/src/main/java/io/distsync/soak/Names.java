@@ -3,6 +3,7 @@ package io.distsync.soak;
 import io.distsync.Topic;
 import io.distsync.backend.TopicOptions.Retention;
 import java.time.Duration;
+import java.util.List;
 
 /** The topics and names of the workload. Their number is fixed, so unbounded growth in the store indicates a leak. */
 final class Names {
@@ -23,8 +24,8 @@ final class Names {
     static final String ROOM = "soak:room:";
     static final String EVENTS = "soak-events";
 
-    /** The only topic whose leases outlive the nodes: they are those of the command ids. */
-    static final String EVENTS_TOPIC = "events:" + EVENTS;
+    /** The topics whose leases outlive the nodes. They hold the command ids, and the causes of failed projections. */
+    static final List<String> LONG_LEASE_TOPICS = List.of("events:" + EVENTS, "sync.nodes.causes");
 
     static final String CONFIG_VERSION = "the version of the configuration";
     static final String SERVICE = "soak-service";

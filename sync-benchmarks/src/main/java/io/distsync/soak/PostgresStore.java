@@ -107,8 +107,8 @@ final class PostgresStore implements Store {
     public List<String> leaks() {
         return Stream.of(
                         number("SELECT count(*) " + SESSIONS) + " connections to PostgreSQL",
-                        number("SELECT count(*) FROM sync_entry WHERE deadline IS NOT NULL AND topic <> '"
-                                        + Names.EVENTS_TOPIC + "'")
+                        number("SELECT count(*) FROM sync_entry WHERE deadline IS NOT NULL AND topic NOT IN ('"
+                                        + String.join("', '", Names.LONG_LEASE_TOPICS) + "')")
                                 + " leases")
                 .filter(leak -> !leak.startsWith("0 "))
                 .toList();

@@ -108,7 +108,7 @@ final class RedisStore implements Store {
             return Set.of("due", "expiring", "floor", "slots", "outbox").contains(key);
         }
         return key.startsWith("lease:")
-                ? topic.group(1).equals(Names.EVENTS_TOPIC)
+                ? Names.LONG_LEASE_TOPICS.contains(topic.group(1))
                 : !topic.group(1).startsWith(Names.ROOM) || key.startsWith("kv:");
     }
 
