@@ -6,7 +6,6 @@ import static io.distsync.backend.raft.TestCluster.commit;
 import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
-import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -145,14 +144,13 @@ class RaftStateTest {
     }
 
     @Test
-    @DisplayName("A4: members report a different state after the next snapshot")
+    @DisplayName("A4: members report a different state after the next snapshot of the leader")
     void differentStateIsReported() {
-        try (TestCluster cluster = new TestCluster("a", "b", "c")) {
-            RaftSyncBackend a = cluster.with(builder -> builder.snapshotThresholdBytes(16 << 10))
-                    .startAll()
-                    .member("a");
-            writeUntilSnapshot(a);
-            eventually().until(() -> cluster.group("c").machine().digest() != null);
+        try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
+            takeLeaderSnapshot(cluster);
+            for (String name : List.of("a", "b", "c")) {
+                eventually().until(() -> cluster.group(name).machine().digest() != null);
+            }
             cluster.awaitConvergence();
             assertThat(cluster.members()).allMatch(member -> member.status().problem() == null);
 
@@ -160,11 +158,18 @@ class RaftStateTest {
             synchronized (corrupted) {
                 corrupted.commit(Commit.of("stray", new RequestId(2, 1), Version.ABSENT, List.of(), List.of()));
             }
-            writeUntilSnapshot(a);
+            takeLeaderSnapshot(cluster);
 
             cluster.awaitProblem("a", "differs from the state of [c]");
             cluster.awaitProblem("c", "differs from the state of [a, b]");
         }
+    }
+
+    /** Only a snapshot of the leader at a new index makes the members compute their digests. */
+    private static void takeLeaderSnapshot(TestCluster cluster) {
+        RaftSyncBackend leader = cluster.member(cluster.leader());
+        put(leader, "key", "1");
+        answer(leader.takeSnapshot(leader.status().name(), leader.status().term()));
     }
 
     /** Retries, because the previous commit keeps its reservation of the quota until shortly after its reply. */
