@@ -148,19 +148,24 @@ class PostgresAdminTest {
 
     @Test
     void readsThatWaitLeaveWorkersToCommits() throws SQLException {
-        commit(backend, "busy", Mutation.put("a", VALUE));
+        // A backend without sweeps does not measure the server's free connections, and therefore keeps a single one.
+        JdbcSyncBackend node =
+                store.builder(server.port()).timeout(Duration.ofSeconds(30)).build();
+        clients.add(node);
+        StoreAdmin reader = node.admin().orElseThrow();
+        commit(node, "busy", Mutation.put("a", VALUE));
 
         try (Connection maintenance = store.connect();
                 Statement statement = maintenance.createStatement()) {
             statement.execute("BEGIN; LOCK TABLE sync_fence");
             List<CompletableFuture<FenceListing>> reads = Stream.generate(
-                            () -> admin.listFences("busy", null, 10).toCompletableFuture())
+                            () -> reader.listFences("busy", null, 10).toCompletableFuture())
                     .limit(100)
                     .toList();
 
-            commit(backend, "busy", Mutation.put("a", VALUE));
+            commit(node, "busy", Mutation.put("a", VALUE));
 
-            assertThat(reads).filteredOn(CompletableFuture::isDone).hasSizeLessThan(50);
+            assertThat(reads).noneMatch(CompletableFuture::isDone);
         }
     }
 
