@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.config.SyncConfig;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.logging.LogLevel;
@@ -67,13 +69,32 @@ class LogLevelsTest extends ConfigApplications {
 
     @Test
     void changeKeepsALevelThatAnOperatorHasSetOnThisNode() {
-        App app = start(application(), IMPORT);
-        app.set("logging.level." + a + "=debug");
+        App app = start(application(ChangedKeys.class), IMPORT);
+        setAndAwaitListeners(app, "logging.level." + a, "debug");
         LOGGING.setLogLevel(a, LogLevel.TRACE);
 
-        app.set("logging.level." + b + "=debug");
+        setAndAwaitListeners(app, "logging.level." + b, "debug");
 
         assertThat(level(a)).isEqualTo(LogLevel.TRACE);
+    }
+
+    /** A node sets the changed levels again after the event of a change. It has done so when the next event arrives. */
+    private static void setAndAwaitListeners(App app, String key, String value) {
+        Set<String> changed = app.bean(ChangedKeys.class).keys;
+        app.set(key + "=" + value);
+        eventually().until(() -> changed.remove(key));
+        app.set("pool.name=" + UUID.randomUUID());
+        eventually().until(() -> changed.remove("pool.name"));
+    }
+
+    static class ChangedKeys {
+
+        final Set<String> keys = ConcurrentHashMap.newKeySet();
+
+        @EventListener
+        void changed(EnvironmentChangeEvent event) {
+            keys.addAll(event.getKeys());
+        }
     }
 
     @Test
