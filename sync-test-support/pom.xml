@@ -94,6 +94,35 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The test kit is published and cannot depend on this module, so both compile the kit's package `wait`. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-kit-sources</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../sync-test-kit/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>io/distsync/testsupport/**/*.java</include>
+          </includes>
+          <excludes>
+            <exclude>io/distsync/testsupport/history/**</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- Copies the bundled PostgreSQL for PostgresBinaries, which keeps it off the class paths. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>

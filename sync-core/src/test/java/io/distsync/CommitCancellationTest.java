@@ -1,8 +1,8 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ScriptedBackend.Fault;
@@ -146,7 +146,8 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         held.awaitArrival();
         Together.Running<?> waiting =
                 Together.start("waiting", () -> node.optimisticUpdate(topic, state -> state.plus(1_000)));
-        eventually(() -> assertThat(node.status().pendingUpdates()).isEqualTo(2));
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isEqualTo(2));
         CompletableFuture<Versioned<Counter>> neighbour = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         waiting.interrupt();
         assertThat(waiting.failure()).isInstanceOf(NotAppliedException.class);
@@ -219,7 +220,8 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         Topic<Counter> topic = nodes.counters();
         connection().always(Fault.requestLost());
         assertThat(failureOf(() -> node.sendAsync(topic, Counter.of(1)))).isInstanceOf(OutcomeUnknownException.class);
-        eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isZero());
         connection().always(Fault.pass());
         assertThat(node.fetchLatest(topic)).isEmpty();
         assertThat(node.send(topic, Counter.of(2)).version().revision()).isEqualTo(1);
@@ -255,7 +257,7 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
             node.close();
             return null;
         });
-        eventually(() -> assertThat(node.isClosed()).isTrue());
+        eventually().untilAsserted(() -> assertThat(node.isClosed()).isTrue());
         held.release();
         closing.result();
         assertThat(join(sent).value()).isEqualTo(Counter.of(1));

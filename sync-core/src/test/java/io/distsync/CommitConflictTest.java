@@ -1,15 +1,15 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
 import io.distsync.error.ConflictException;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,7 +60,7 @@ class CommitConflictTest extends ScriptedStoreTestBase {
                         Fault.pass()));
 
         assertThat(node.optimisticUpdateAsync(topic, state -> state.plus(1)))
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(BOUND)
                 .extracting(Versioned::value)
                 .isEqualTo(Counter.of(101));
     }
@@ -206,7 +206,7 @@ class CommitConflictTest extends ScriptedStoreTestBase {
                 connection().releaseOne();
             }
             connection().releaseFeeds();
-            eventually(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("", "new");
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +31,10 @@ class CommitMetricsTest extends ScriptedStoreTestBase {
         assertThat(metrics.count("conflict")).isEqualTo(1);
         connection().always(Fault.requestLost());
         failureOf(() -> node.sendAsync(topic, Counter.of(2)));
-        eventually(() -> assertThat(metrics.count("unknown")).isEqualTo(1));
+        eventually().untilAsserted(() -> assertThat(metrics.count("unknown")).isEqualTo(1));
         connection().always(Fault.unavailable());
         failureOf(() -> node.sendAsync(topic, Counter.of(2)));
-        eventually(() -> assertThat(metrics.count("notApplied")).isEqualTo(1));
+        eventually().untilAsserted(() -> assertThat(metrics.count("notApplied")).isEqualTo(1));
         assertThat(metrics.count("committed")).isEqualTo(2);
     }
 

@@ -1,10 +1,9 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.ScriptedBackend.Delayed;
 import io.distsync.ScriptedBackend.Fault;
@@ -93,7 +92,7 @@ class CommitOrderTest {
         Running<?> combiner = startBlockedIncrement(2);
         Running<Versioned<Counter>> caller = startBlockedIncrement(3);
         first.release();
-        await().until(() -> attempts().size() == 2);
+        eventually().until(() -> attempts().size() == 2);
         Gate planning = new Gate();
         var next = node.optimisticUpdateAsync(topic, state -> {
             planning.pass();
@@ -111,8 +110,9 @@ class CommitOrderTest {
 
     private Running<Versioned<Counter>> startBlockedIncrement(int pendingAfterwards) {
         var caller = Together.start("caller", () -> node.optimisticUpdate(topic, state -> state.plus(1)));
-        await().until(() -> node.status().pendingUpdates() == pendingAfterwards
-                && caller.thread().getState() == Thread.State.TIMED_WAITING);
+        eventually()
+                .until(() -> node.status().pendingUpdates() == pendingAfterwards
+                        && caller.thread().getState() == Thread.State.TIMED_WAITING);
         return caller;
     }
 
@@ -202,7 +202,8 @@ class CommitOrderTest {
         assertThat(join(other).value()).isEqualTo(Counter.of(base + 11));
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(base + 11));
         assertThat(nodes.head(topic).revision()).as("one revision per write").isEqualTo(head + 2 + others);
-        eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isZero());
     }
 
     @Test
@@ -221,7 +222,8 @@ class CommitOrderTest {
         late.arrive();
 
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(10));
-        eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isZero());
     }
 
     @Test

@@ -1,8 +1,9 @@
 package io.distsync;
 
 import static io.distsync.event.Accounts.booked;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the recipes that have their own retry loops on a distant node, beside a nearby node that never pauses. */
 public class RecipeFairnessTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Decider<Long, Long, Event> BALANCE = Accounts.BALANCE.withSnapshots(Long.class, "1", 10);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
@@ -70,8 +71,8 @@ public class RecipeFairnessTest {
                 return super.commit(commit);
             }
         };
-        busy = SyncService.builder(near).timeout(BOUND).build();
-        quiet = SyncService.builder(far).timeout(BOUND).build();
+        busy = SyncService.builder(near).timeout(CALL_TIMEOUT).build();
+        quiet = SyncService.builder(far).timeout(CALL_TIMEOUT).build();
         busyEvents = EventStore.open(busy, "accounts", Accounts.TYPES);
         quietEvents = EventStore.open(quiet, "accounts", Accounts.TYPES);
     }
@@ -156,7 +157,8 @@ public class RecipeFairnessTest {
     void appendsThatWaitKeepTheirOrderAndDelayNoOtherStream() {
         try (LocalSyncBackend frozen =
                         LocalSyncBackend.builder().time(new VirtualTime()).build();
-                SyncService service = SyncService.builder(frozen).timeout(BOUND).build()) {
+                SyncService service =
+                        SyncService.builder(frozen).timeout(CALL_TIMEOUT).build()) {
             EventStore<Event> events = EventStore.open(service, "accounts", Accounts.TYPES);
             frozen.turns()
                     .orElseThrow()
@@ -186,7 +188,7 @@ public class RecipeFairnessTest {
             return calls.get();
         });
         try {
-            await().atMost(BOUND).until(() -> calls.get() > 20);
+            eventually().until(() -> calls.get() > 20);
             quietCall.run();
         } finally {
             stopped.set(true);

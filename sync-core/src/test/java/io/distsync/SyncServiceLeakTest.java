@@ -1,6 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Scope;
@@ -45,7 +46,7 @@ class SyncServiceLeakTest {
             service.sync(TOPIC).onChange(Delivery.EVERY, listener);
             service.optimisticUpdate(TOPIC, state -> state.plus(1));
             if (i % 20 == 0) {
-                eventually(() -> assertThat(listener.calls()).isPositive());
+                eventually().untilAsserted(() -> assertThat(listener.calls()).isPositive());
             }
             service.close();
         }
@@ -182,11 +183,13 @@ class SyncServiceLeakTest {
                 handle.onChange(Delivery.EVERY, listener);
             }
             service.send(TOPIC, Counter.of(1));
-            listeners.forEach(
-                    listener -> eventually(() -> assertThat(listener.calls()).isEqualTo(1)));
+            listeners.forEach(listener -> eventually()
+                    .untilAsserted(() -> assertThat(listener.calls()).isEqualTo(1)));
             assertThat(Nodes.serviceThreads().size()).isGreaterThan(50);
             gate.open();
-            eventually(() -> assertThat(Nodes.serviceThreads().size()).isLessThan(10));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(Nodes.serviceThreads().size()).isLessThan(10));
         }
     }
 
@@ -202,7 +205,7 @@ class SyncServiceLeakTest {
 
     /** Tolerates a few survivors, which may still be on the stack of an idle worker. */
     private static void assertCollected(List<WeakReference<?>> references) {
-        eventually(() -> {
+        eventually().untilAsserted(() -> {
             System.gc();
             assertThat(references.stream()
                             .filter(reference -> reference.get() != null)
@@ -216,7 +219,7 @@ class SyncServiceLeakTest {
     private static final class CancellingSubscriber implements Flow.Subscriber<Versioned<Counter>> {
 
         private final CompletableFuture<Flow.Subscription> subscription =
-                new CompletableFuture<Flow.Subscription>().orTimeout(30, TimeUnit.SECONDS);
+                new CompletableFuture<Flow.Subscription>().orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS);
 
         @Override
         public void onSubscribe(Flow.Subscription granted) {

@@ -1,6 +1,6 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,7 +89,7 @@ class TopicRemovalTest {
     void nodeForgetsTheTopic() {
         service.removeTopic(CART);
 
-        eventually(() -> {
+        eventually().untilAsserted(() -> {
             System.gc();
             assertThat(service.findTopic(CART.name())).isEmpty();
         });

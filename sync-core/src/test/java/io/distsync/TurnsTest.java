@@ -1,7 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Commit;
@@ -84,7 +84,9 @@ class TurnsTest {
         SyncService node = open();
         join(turns.request(RIVAL));
         List<Together.Running<?>> waiting = List.of(startUpdate(node), startUpdate(node), startUpdate(node));
-        eventually(() -> assertThat(waiting).allMatch(call -> call.thread().getState() == Thread.State.TIMED_WAITING));
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(waiting).allMatch(call -> call.thread().getState() == Thread.State.TIMED_WAITING));
 
         node.map(TOPIC).update("cold", state -> state.plus(1));
 
@@ -158,7 +160,7 @@ class TurnsTest {
         SyncService node = open(builder -> builder.shutdownGrace(Duration.ZERO));
         join(turns.request(RIVAL));
         Together.Running<?> waiting = startUpdate(node);
-        eventually(() -> assertThat(places).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(places).hasSize(1));
 
         node.close();
 
@@ -172,9 +174,9 @@ class TurnsTest {
         SyncService node = open();
         join(turns.request(RIVAL));
         Together.Running<Versioned<Counter>> waiting = startUpdate(node);
-        eventually(() -> assertThat(places).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(places).hasSize(1));
         Together.Running<?> closing = Together.start("closing", Executors.callable(node::close));
-        eventually(() -> assertThat(closing.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        eventually().untilAsserted(() -> assertThat(closing.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
 
         turns.leave(RIVAL);
 
@@ -226,7 +228,7 @@ class TurnsTest {
         SyncService node = open();
         join(turns.request(RIVAL));
         Together.Running<Versioned<Counter>> waiting = startUpdate(node);
-        eventually(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        eventually().untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
         Gate gate = new Gate();
         Together.start(
                 "slow",
@@ -238,9 +240,10 @@ class TurnsTest {
         var backlog = node.map(TOPIC).putAsync("cold", Counter.ZERO);
 
         turns.leave(RIVAL);
-        eventually(() -> assertThat(node.status().topics().get(0).pendingUpdates())
-                .as("the returned write counts twice")
-                .isEqualTo(4));
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().topics().get(0).pendingUpdates())
+                        .as("the returned write counts twice")
+                        .isEqualTo(4));
         gate.open();
 
         assertThat(waiting.result().version()).isLessThan(join(backlog).version());
@@ -317,8 +320,10 @@ class TurnsTest {
     }
 
     private void awaitNoPlace() {
-        eventually(() ->
-                assertThat(places).flatMap(Turns.Place::keys).noneMatch(key -> turns.isContended(TOPIC.name(), key)));
+        eventually()
+                .untilAsserted(() -> assertThat(places)
+                        .flatMap(Turns.Place::keys)
+                        .noneMatch(key -> turns.isContended(TOPIC.name(), key)));
     }
 
     private static Together.Running<Versioned<Counter>> startUpdate(SyncService node) {
@@ -331,7 +336,7 @@ class TurnsTest {
 
     private SyncService open(UnaryOperator<SyncService.Builder> settings) {
         SyncBackend connection = new SimulatedConnection(new CountingBackend(), Duration.ofNanos(200_000));
-        SyncService node = settings.apply(SyncService.builder(connection).timeout(Nodes.PATIENCE))
+        SyncService node = settings.apply(SyncService.builder(connection).timeout(Nodes.CALL_TIMEOUT))
                 .build();
         opened.addAll(List.of(node, connection));
         return node;

@@ -1,7 +1,7 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.JRE;
 @Timeout(300)
 class VirtualThreadsTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration WORKLOAD_TIMEOUT = Duration.ofMinutes(2);
     private static final String CALLER = "caller";
     private static final int CALLERS = 5_000;
     private static final int WAITING = 1_000;
@@ -114,7 +114,8 @@ class VirtualThreadsTest {
     private static void assertAllCallersFinish(
             SyncBackend store, ExecutorService callers, int updating, int waiting, int locking) throws Exception {
         AtomicLong lastDelivered = new AtomicLong();
-        try (SyncService service = SyncService.builder(store).timeout(TIMEOUT).build();
+        try (SyncService service =
+                        SyncService.builder(store).timeout(WORKLOAD_TIMEOUT).build();
                 SyncLocks locks = SyncLocks.using(service);
                 SyncSemaphores semaphores = SyncSemaphores.using(service);
                 DistributedSync<Counter> view = service.sync(TOPIC)) {
@@ -125,7 +126,7 @@ class VirtualThreadsTest {
                 waits.add(callers.submit(() -> {
                     try (DistributedSync<Counter> own = service.sync(TOPIC.withName("gong"))) {
                         while (!own.versioned().present()) {
-                            assertThat(own.changed(TIMEOUT)).isTrue();
+                            assertThat(own.changed(WORKLOAD_TIMEOUT)).isTrue();
                         }
                     }
                     return null;
@@ -140,26 +141,26 @@ class VirtualThreadsTest {
             AtomicInteger maxInside = new AtomicInteger();
             SyncSemaphore semaphore = semaphores.semaphore("slots", PERMITS);
             for (int i = 0; i < locking; i++) {
-                work.add(callers.submit(() -> locks.withLock("job", TIMEOUT, grant -> ++unguarded[0])));
-                work.add(callers.submit(() -> semaphore.withPermit(TIMEOUT, permit -> {
+                work.add(callers.submit(() -> locks.withLock("job", WORKLOAD_TIMEOUT, grant -> ++unguarded[0])));
+                work.add(callers.submit(() -> semaphore.withPermit(WORKLOAD_TIMEOUT, permit -> {
                     maxInside.accumulateAndGet(inside.incrementAndGet(), Math::max);
                     return inside.decrementAndGet();
                 })));
             }
             for (Future<?> each : work) {
-                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                each.get(WORKLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             service.send(TOPIC.withName("gong"), Counter.of(1));
             for (Future<?> each : waits) {
-                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                each.get(WORKLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             assertThat(view.get().value()).isEqualTo(updating);
             assertThat(unguarded[0]).isEqualTo(locking);
             assertThat(maxInside).hasValueLessThanOrEqualTo(PERMITS);
-            await().atMost(TIMEOUT).until(() -> lastDelivered.get() == updating);
+            eventually().atMost(WORKLOAD_TIMEOUT).until(() -> lastDelivered.get() == updating);
         } finally {
             callers.shutdownNow();
-            assertThat(callers.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(callers.awaitTermination(WORKLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         }
     }

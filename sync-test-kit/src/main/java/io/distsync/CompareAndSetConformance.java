@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -212,13 +212,13 @@ abstract class CompareAndSetConformance {
             Versioned<Counter> written =
                     node.map(topic).put("", Counter.of(1), LeaseOptions.ttl(Duration.ofSeconds(1)));
             nodes().advance(Duration.ofSeconds(5));
-            eventually(() -> assertThat(listener.changes()).hasSize(2));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(2));
             nodes().advance(Duration.ofSeconds(60));
             Versioned<Counter> expired = listener.changes().get(1);
             assertThat(expired.present()).isFalse();
             assertThat(expired.value()).isEqualTo(Counter.ZERO);
             assertThat(expired.version().revision()).isEqualTo(written.version().revision() + 1);
-            eventually(() -> assertThat(handle.versioned()).isEqualTo(expired));
+            eventually().untilAsserted(() -> assertThat(handle.versioned()).isEqualTo(expired));
             assertThat(listener.changes()).hasSize(2);
         }
         assertThat(nodes().log(topic))

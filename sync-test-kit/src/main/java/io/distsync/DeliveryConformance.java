@@ -1,9 +1,9 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.listeners;
 import static io.distsync.Recorder.assertConsecutive;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.FeedState;
@@ -39,7 +39,9 @@ abstract class DeliveryConformance {
         AtomicBoolean stop = new AtomicBoolean();
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
-            eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(replica.status().isCurrent()).isTrue());
             replica.onChange(new MapListener<>() {
                 @Override
                 public void onChanges(List<MapChange<Counter>> changes) {
@@ -61,10 +63,10 @@ abstract class DeliveryConformance {
                 Counter value = Counter.of(i);
                 writer.commit(commit -> commit.put("a", value).put("b", value));
             }
-            eventually(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
             stop.set(true);
             assertThat(reading.result()).isPositive();
-            eventually(() -> assertThat(commits).hasSize(200));
+            eventually().untilAsserted(() -> assertThat(commits).hasSize(200));
             assertThat(commits).allSatisfy(commitChanges -> {
                 assertThat(commitChanges).extracting(MapChange::key).containsExactly("a", "b");
                 assertThat(commitChanges.get(0).versioned().value())
@@ -92,11 +94,13 @@ abstract class DeliveryConformance {
                     feed.set(state);
                 }
             });
-            eventually(() -> assertThat(feed).hasValue(FeedState.CURRENT)); // keeps the first put out of the snapshot
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(feed).hasValue(FeedState.CURRENT)); // keeps the first put out of the snapshot
             Versioned<Counter> one = map.put("mine", Counter.of(1));
             map.put("other", Counter.of(2));
             Versioned<Counter> two = map.put("mine", Counter.of(3));
-            eventually(() -> assertThat(seen).hasSize(2));
+            eventually().untilAsserted(() -> assertThat(seen).hasSize(2));
             assertThat(seen).extracting(MapChange::key).containsOnly("mine");
             assertThat(seen).extracting(MapChange::versioned).containsExactly(one, two);
             assertThat(seen).extracting(MapChange::previous).containsExactly(Version.ABSENT, one.version());
@@ -115,11 +119,11 @@ abstract class DeliveryConformance {
             handle.onChange(Delivery.EVERY, onAbsent);
             Versioned<Counter> first = node.send(topic, Counter.of(1));
             Versioned<Counter> second = node.send(topic, Counter.of(2));
-            eventually(() -> assertThat(onAbsent.changes()).containsExactly(first, second));
+            eventually().untilAsserted(() -> assertThat(onAbsent.changes()).containsExactly(first, second));
             for (Delivery delivery : Delivery.values()) {
                 Recorder<Counter> onPresent = new Recorder<>();
                 handle.onChange(delivery, onPresent);
-                eventually(() -> assertThat(onPresent.changes()).containsExactly(second));
+                eventually().untilAsserted(() -> assertThat(onPresent.changes()).containsExactly(second));
             }
         }
     }
@@ -136,11 +140,15 @@ abstract class DeliveryConformance {
             node.send(topic, Counter.of(1));
             node.delete(topic);
             for (Delivery delivery : Delivery.values()) {
-                eventually(() -> assertThat(delivered.changes()).last().matches(state -> !state.present()));
+                eventually()
+                        .untilAsserted(
+                                () -> assertThat(delivered.changes()).last().matches(state -> !state.present()));
                 Recorder<Counter> listener = new Recorder<>();
                 Subscription subscription = handle.onChange(delivery, listener);
                 Versioned<Counter> written = node.send(topic, Counter.of(2));
-                eventually(() -> assertThat(listener.changes()).last().isEqualTo(written));
+                eventually()
+                        .untilAsserted(
+                                () -> assertThat(listener.changes()).last().isEqualTo(written));
                 assertThat(listener.changes()).containsExactly(written);
                 subscription.close();
                 node.delete(topic);
@@ -161,8 +169,9 @@ abstract class DeliveryConformance {
             node.delete(topic);
             Version deletion = nodes().head(topic);
             Versioned<Counter> third = node.optimisticUpdate(topic, state -> state.plus(1));
-            eventually(() -> assertThat(listener.changes())
-                    .containsExactly(first, new Versioned<>(Counter.ZERO, deletion, false), third));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.changes())
+                            .containsExactly(first, new Versioned<>(Counter.ZERO, deletion, false), third));
             assertThat(deletion.revision()).isEqualTo(2);
         }
     }
@@ -182,16 +191,21 @@ abstract class DeliveryConformance {
             handle.onChange(Delivery.LATEST, latest);
             handle.onChange(Delivery.EVERY, free);
             node.send(topic, Counter.of(1));
-            eventually(() -> assertThat(every.calls() + latest.calls()).isEqualTo(2));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(every.calls() + latest.calls()).isEqualTo(2));
             for (int i = 2; i <= 100; i++) {
                 node.send(topic, Counter.of(i));
             }
-            eventually(() -> assertThat(free.values()).hasSize(100));
+            eventually().untilAsserted(() -> assertThat(free.values()).hasSize(100));
             gate.open();
-            eventually(() -> assertThat(every.values())
-                    .containsExactlyElementsOf(
-                            LongStream.rangeClosed(1, 100).mapToObj(Counter::of).toList()));
-            eventually(() -> assertThat(latest.values()).containsExactly(Counter.of(1), Counter.of(100)));
+            eventually()
+                    .untilAsserted(() -> assertThat(every.values())
+                            .containsExactlyElementsOf(LongStream.rangeClosed(1, 100)
+                                    .mapToObj(Counter::of)
+                                    .toList()));
+            eventually()
+                    .untilAsserted(() -> assertThat(latest.values()).containsExactly(Counter.of(1), Counter.of(100)));
         }
     }
 
@@ -211,7 +225,7 @@ abstract class DeliveryConformance {
             });
             handle.onChange(Delivery.EVERY, listener);
             node.send(topic, Counter.of(1));
-            eventually(() -> assertThat(listener.values()).endsWith(Counter.of(50)));
+            eventually().untilAsserted(() -> assertThat(listener.values()).endsWith(Counter.of(50)));
             assertConsecutive(listener.changes());
             assertThat(node.fetchLatest(other).orElseThrow().value()).isEqualTo(Counter.of(49));
         }
@@ -235,7 +249,7 @@ abstract class DeliveryConformance {
                 written.add(node.send(topic, Counter.of(i)));
             }
             for (Recorder<Counter> listener : listeners) {
-                eventually(() -> assertThat(listener.changes()).isEqualTo(written));
+                eventually().untilAsserted(() -> assertThat(listener.changes()).isEqualTo(written));
             }
         }
     }
@@ -256,7 +270,7 @@ abstract class DeliveryConformance {
                     results.add(node.optimisticUpdate(topic, state -> state.plus(1)));
                 }
             });
-            eventually(() -> assertThat(delivered).hasSize(200));
+            eventually().untilAsserted(() -> assertThat(delivered).hasSize(200));
             assertThat(results)
                     .allSatisfy(result ->
                             assertThat(delivered.get(result.version())).isEqualTo(result));
@@ -284,7 +298,7 @@ abstract class DeliveryConformance {
                     (thread == 0 ? node : other).optimisticUpdate(topic, state -> state.plus(1));
                 }
             });
-            eventually(() -> assertThat(delivered).hasValue(200));
+            eventually().untilAsserted(() -> assertThat(delivered).hasValue(200));
             assertThat(behind).hasValue(0);
         }
     }
@@ -301,9 +315,9 @@ abstract class DeliveryConformance {
             handle.publisher().subscribe(subscriber);
             Versioned<Counter> second = node.send(topic, Counter.of(2));
             Versioned<Counter> third = node.send(topic, Counter.of(3));
-            eventually(() -> assertThat(subscriber.items).containsExactly(first, second));
+            eventually().untilAsserted(() -> assertThat(subscriber.items).containsExactly(first, second));
             subscriber.request(1);
-            eventually(() -> assertThat(subscriber.items).containsExactly(first, second, third));
+            eventually().untilAsserted(() -> assertThat(subscriber.items).containsExactly(first, second, third));
             assertThat(subscriber.completed).isFalse();
             assertThat(subscriber.failure.get()).isNull();
         }
@@ -320,14 +334,14 @@ abstract class DeliveryConformance {
         handle.publisher().subscribe(subscriber);
         handle.publisher().subscribe(cancelled);
         node.send(topic, Counter.of(1));
-        eventually(() -> assertThat(subscriber.items).hasSize(1));
-        eventually(() -> assertThat(cancelled.items).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(subscriber.items).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(cancelled.items).hasSize(1));
         cancelled.cancel();
-        eventually(() -> assertThat(listeners(node)).hasSizeLessThanOrEqualTo(1));
+        eventually().untilAsserted(() -> assertThat(listeners(node)).hasSizeLessThanOrEqualTo(1));
         node.send(topic, Counter.of(2));
-        eventually(() -> assertThat(subscriber.items).hasSize(2));
+        eventually().untilAsserted(() -> assertThat(subscriber.items).hasSize(2));
         handle.close();
-        eventually(() -> assertThat(subscriber.completed).isTrue());
+        eventually().untilAsserted(() -> assertThat(subscriber.completed).isTrue());
         assertThat(cancelled.items).hasSize(1);
         assertThat(cancelled.completed).isFalse();
     }

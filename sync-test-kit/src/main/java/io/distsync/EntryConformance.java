@@ -1,7 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -58,9 +58,10 @@ abstract class EntryConformance {
             nodes().advance(Duration.ofSeconds(60));
         }
 
-        eventually(() -> assertThat(map.read(Selection.first("", 9)).entries())
-                .extracting(MapEntry::key)
-                .containsExactly("sliding"));
+        eventually()
+                .untilAsserted(() -> assertThat(map.read(Selection.first("", 9)).entries())
+                        .extracting(MapEntry::key)
+                        .containsExactly("sliding"));
         map.put("put", ONE, fixed);
         assertThat(leaseOf(map, "put")).isNotNull();
     }
@@ -160,7 +161,7 @@ abstract class EntryConformance {
         map.remove("mine");
         assertThat(handle.versioned().present()).isFalse();
 
-        eventually(() -> assertThat(listener.values()).containsExactly(ONE, TWO, Counter.ZERO));
+        eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(ONE, TWO, Counter.ZERO));
         map.close();
         assertThat(handle.status().isCurrent()).isFalse();
     }
@@ -184,11 +185,15 @@ abstract class EntryConformance {
         for (int i = 0; i < 300; i++) {
             map.put("added", Counter.of(i));
         }
-        eventually(() -> assertThat(Nodes.listeners(node).get(0).lag()).isGreaterThan(256));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(Nodes.listeners(node).get(0).lag()).isGreaterThan(256));
         gate.open();
 
-        eventually(() -> assertThat(received)
-                .containsExactly("WRITE kept", "WRITE removed", "WRITE damaged", "WRITE added", "DELETE removed"));
+        eventually()
+                .untilAsserted(() -> assertThat(received)
+                        .containsExactly(
+                                "WRITE kept", "WRITE removed", "WRITE damaged", "WRITE added", "DELETE removed"));
     }
 
     @Test

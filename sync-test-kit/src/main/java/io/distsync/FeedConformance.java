@@ -2,9 +2,9 @@ package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.awaitStale;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.listeners;
 import static io.distsync.Recorder.assertConsecutive;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ServiceFixture.Capability;
@@ -55,9 +55,10 @@ abstract class FeedConformance {
             }
         });
         assertThat(listeners).isNotEmpty().allSatisfy(listener -> {
-            eventually(() -> assertThat(listener.changes())
-                    .last()
-                    .satisfies(last -> assertThat(last.value()).isEqualTo(Counter.of(600))));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.changes())
+                            .last()
+                            .satisfies(last -> assertThat(last.value()).isEqualTo(Counter.of(600))));
             assertThat(listener.resets()).isEmpty();
             assertConsecutive(listener.changes());
         });
@@ -75,12 +76,12 @@ abstract class FeedConformance {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
-            eventually(() -> assertThat(listener.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(1));
             nodes().cut(node);
             nodes().rivalBurst(topic, 200, 201);
             assertThat(handle.get()).as("last known value").isEqualTo(Counter.of(1));
             nodes().heal(node);
-            eventually(() -> assertThat(listener.changes()).hasSize(201));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(201));
             assertThat(listener.values())
                     .containsExactlyElementsOf(
                             LongStream.rangeClosed(1, 201).mapToObj(Counter::of).toList());
@@ -103,28 +104,31 @@ abstract class FeedConformance {
             handle.onChange(Delivery.EVERY, every);
             handle.onChange(Delivery.LATEST, latest);
             handle.publisher().subscribe(subscriber);
-            eventually(() -> assertThat(every.changes()).hasSize(1));
-            eventually(() -> assertThat(latest.changes()).hasSize(1));
-            eventually(() -> assertThat(subscriber.items).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(every.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(latest.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(subscriber.items).hasSize(1));
             nodes().cut(node);
             nodes().rivalBurst(topic, 700, 701);
             Version last = nodes().head(topic);
             nodes().heal(node);
-            eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(701)));
-            eventually(() -> assertThat(every.resets()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(Counter.of(701)));
+            eventually().untilAsserted(() -> assertThat(every.resets()).hasSize(1));
             Recorder.Reset<Counter> reset = every.resets().get(0);
             assertThat(reset.from()).isEqualTo(first);
             assertThat(reset.to().isNewerThan(first)).isTrue();
             assertThat(reset.current().value()).isEqualTo(Counter.of(701));
             assertThat(reset.current().version()).isEqualTo(last);
-            eventually(() -> assertThat(latest.values()).endsWith(Counter.of(701)));
+            eventually().untilAsserted(() -> assertThat(latest.values()).endsWith(Counter.of(701)));
             assertThat(latest.resets()).isEmpty();
-            eventually(() -> assertThat(subscriber.failure.get()).isInstanceOf(SkippedChangesException.class));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(subscriber.failure.get()).isInstanceOf(SkippedChangesException.class));
 
             Version next = nodes().rival(topic, Counter.of(702));
-            eventually(
-                    () -> assertThat(every.changes()).last().isEqualTo(new Versioned<>(Counter.of(702), next, true)));
-            eventually(() -> assertThat(latest.values()).endsWith(Counter.of(702)));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(every.changes()).last().isEqualTo(new Versioned<>(Counter.of(702), next, true)));
+            eventually().untilAsserted(() -> assertThat(latest.values()).endsWith(Counter.of(702)));
             assertThat(every.resets()).hasSize(1);
             assertThat(subscriber.items).hasSize(1);
         }
@@ -144,22 +148,27 @@ abstract class FeedConformance {
             handle.onChange(Delivery.EVERY, every);
             handle.onChange(Delivery.LATEST, latest);
             handle.publisher().subscribe(subscriber);
-            eventually(() -> assertThat(every.changes()).hasSize(1));
-            eventually(() -> assertThat(latest.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(every.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(latest.changes()).hasSize(1));
             nodes().storeBytes(topic, "", MALFORMED_JSON);
-            eventually(() -> assertThat(every.errors())
-                    .singleElement()
-                    .satisfies(error -> assertThat(error)
-                            .isInstanceOf(UndecodableStateException.class)
-                            .hasMessageContaining(topic.name())
-                            .hasMessageContaining("2")
-                            .hasMessageNotContaining("not JSON")));
+            eventually()
+                    .untilAsserted(() -> assertThat(every.errors())
+                            .singleElement()
+                            .satisfies(error -> assertThat(error)
+                                    .isInstanceOf(UndecodableStateException.class)
+                                    .hasMessageContaining(topic.name())
+                                    .hasMessageContaining("2")
+                                    .hasMessageNotContaining("not JSON")));
             assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(1), first, true));
             Version third = nodes().rival(topic, Counter.of(3));
-            eventually(() -> assertThat(every.changes()).last().isEqualTo(new Versioned<>(Counter.of(3), third, true)));
-            eventually(() -> assertThat(latest.values()).endsWith(Counter.of(3)));
-            eventually(() -> assertThat(subscriber.failure.get()).isInstanceOf(UndecodableStateException.class));
-            eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(3)));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(every.changes()).last().isEqualTo(new Versioned<>(Counter.of(3), third, true)));
+            eventually().untilAsserted(() -> assertThat(latest.values()).endsWith(Counter.of(3)));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(subscriber.failure.get()).isInstanceOf(UndecodableStateException.class));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(Counter.of(3)));
             assertThat(every.changes()).hasSize(2);
             assertThat(every.resets()).isEmpty();
             assertThat(subscriber.items)
@@ -180,8 +189,10 @@ abstract class FeedConformance {
             awaitStale(handle);
             assertThat(handle.get()).isEqualTo(Counter.ZERO);
             Version next = nodes().rival(topic, Counter.of(2));
-            eventually(() -> assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(2), next, true)));
-            eventually(() -> assertThat(listener.values()).endsWith(Counter.of(2)));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(2), next, true)));
+            eventually().untilAsserted(() -> assertThat(listener.values()).endsWith(Counter.of(2)));
         }
     }
 
@@ -198,21 +209,23 @@ abstract class FeedConformance {
             Recorder<Counter> latest = new Recorder<>();
             handle.onChange(Delivery.EVERY, every);
             handle.onChange(Delivery.LATEST, latest);
-            eventually(() -> assertThat(every.changes()).hasSize(1));
-            eventually(() -> assertThat(latest.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(every.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(latest.changes()).hasSize(1));
             nodes().cut(node);
             nodes().rivalBurst(topic, 700, 701);
             nodes().storeBytes(topic, "", MALFORMED_JSON);
             nodes().heal(node);
-            eventually(() -> assertThat(every.resets())
-                    .singleElement()
-                    .satisfies(reset ->
-                            assertThat(reset.current()).isEqualTo(new Versioned<>(Counter.of(1), first, true))));
+            eventually()
+                    .untilAsserted(() -> assertThat(every.resets())
+                            .singleElement()
+                            .satisfies(reset -> assertThat(reset.current())
+                                    .isEqualTo(new Versioned<>(Counter.of(1), first, true))));
             assertThat(every.errors()).hasSize(1);
             assertThat(handle.get()).isEqualTo(Counter.of(1));
             assertThat(handle.status().isCurrent()).isFalse();
             nodes().rival(topic, Counter.of(800));
-            eventually(() -> assertThat(latest.values()).containsExactly(Counter.of(1), Counter.of(800)));
+            eventually()
+                    .untilAsserted(() -> assertThat(latest.values()).containsExactly(Counter.of(1), Counter.of(800)));
             awaitCurrent(handle);
             assertThat(handle.get()).isEqualTo(Counter.of(800));
         }
@@ -229,10 +242,11 @@ abstract class FeedConformance {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
-            eventually(() -> assertThat(listener.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(1));
             nodes().advance(Duration.ofDays(3));
             nodes().rival(topic, Counter.of(2));
-            eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(1), Counter.of(2)));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(1), Counter.of(2)));
             assertThat(listener.resets()).isEmpty();
         }
     }
@@ -248,10 +262,10 @@ abstract class FeedConformance {
             Recorder<Counter> listener = new Recorder<>();
             handleTwo.onChange(Delivery.EVERY, listener);
             Versioned<Counter> first = one.send(topic, Counter.of(1));
-            eventually(() -> assertThat(handleTwo.versioned()).isEqualTo(first));
+            eventually().untilAsserted(() -> assertThat(handleTwo.versioned()).isEqualTo(first));
             one.close();
             Versioned<Counter> second = two.optimisticUpdate(topic, state -> state.plus(1));
-            eventually(() -> assertThat(listener.changes()).containsExactly(first, second));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).containsExactly(first, second));
             assertThat(handleOne.get()).isEqualTo(Counter.of(1));
         }
     }
@@ -267,7 +281,7 @@ abstract class FeedConformance {
             awaitCurrent(handle);
             assertThat(node.status().notCurrent()).isEmpty();
             nodes().cut(node);
-            eventually(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
+            eventually().untilAsserted(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
             FeedStatus stale = handle.status();
             assertThat(((FeedStatus.Stale) stale).since()).isNotNull();
             assertThat(stale.isCurrent()).isFalse();
@@ -309,8 +323,10 @@ abstract class FeedConformance {
                 }
                 FeedStatus since = after.status();
                 nodes().storeBytes(topic, "", MALFORMED_JSON);
-                eventually(() ->
-                        assertThat(started.status().topics().get(0).position()).isEqualTo(nodes().head(topic)));
+                eventually()
+                        .untilAsserted(() -> assertThat(
+                                        started.status().topics().get(0).position())
+                                .isEqualTo(nodes().head(topic)));
                 assertThat(after.status()).as("the start time is unchanged").isEqualTo(since);
 
                 running.send(topic, Counter.of(2));
@@ -343,7 +359,7 @@ abstract class FeedConformance {
             nodes().heal(node);
             awaitCurrent(handle);
             assertThat(handle.get()).isEqualTo(Counter.of(5));
-            eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(5)));
+            eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(5)));
             assertThat(listener.resets()).isEmpty();
         }
     }

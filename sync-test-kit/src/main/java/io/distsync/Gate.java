@@ -1,12 +1,12 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Blocks a thread inside an update function or a listener until the test opens the gate. */
 final class Gate {
-
-    private static final long TIMEOUT_SECONDS = 30;
 
     private final CountDownLatch arrived = new CountDownLatch(1);
     private final CountDownLatch open = new CountDownLatch(1);
@@ -32,7 +32,7 @@ final class Gate {
 
     private static void await(CountDownLatch latch, String failureMessage) {
         try {
-            if (!latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!latch.await(BOUND.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(failureMessage);
             }
         } catch (InterruptedException e) {

@@ -1,8 +1,9 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ServiceFixture.Capability;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the state and the version that a handle exposes, including read-your-writes consistency. */
 abstract class HandleConformance {
 
-    private static final Duration LONG = Duration.ofSeconds(30);
+    /** The test fails before a call with this timeout returns by itself. */
+    private static final Duration BEYOND_BOUND = BOUND.multipliedBy(2);
 
     abstract Nodes nodes();
 
@@ -60,13 +62,15 @@ abstract class HandleConformance {
         Topic<Counter> topic = nodes().counters();
         writer.send(topic, Counter.of(1));
         try (DistributedSync<Counter> handle = reader.sync(topic)) {
-            eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(1)));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(Counter.of(1)));
             awaitCurrent(handle);
             Versioned<Counter> second = writer.send(topic, Counter.of(2));
-            eventually(() -> assertThat(handle.versioned()).isEqualTo(second));
+            eventually().untilAsserted(() -> assertThat(handle.versioned()).isEqualTo(second));
             writer.delete(topic);
             Version deletion = nodes().head(topic);
-            eventually(() -> assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.ZERO, deletion, false)));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.ZERO, deletion, false)));
         }
     }
 
@@ -126,7 +130,7 @@ abstract class HandleConformance {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
-            eventually(() -> assertThat(listener.changes()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(1));
             nodes().holdFeeds(node);
             for (int i = 2; i <= 20; i++) {
                 Versioned<Counter> updated = node.optimisticUpdate(topic, state -> state.plus(1));
@@ -137,7 +141,8 @@ abstract class HandleConformance {
             assertThat(afterRival.value()).isEqualTo(Counter.of(101));
             assertThat(handle.get()).isEqualTo(Counter.of(101));
             nodes().releaseFeeds(node);
-            eventually(() -> assertThat(listener.changes()).last().isEqualTo(afterRival));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.changes()).last().isEqualTo(afterRival));
             assertThat(handle.versioned()).isEqualTo(afterRival);
             assertThat(listener.resets()).isEmpty();
             assertThat(listener.changes())
@@ -165,7 +170,7 @@ abstract class HandleConformance {
                     }
                 }
             });
-            eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(200)));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(Counter.of(200)));
         }
     }
 
@@ -180,11 +185,11 @@ abstract class HandleConformance {
             assertThat(handle.changed(Duration.ofMillis(1))).isFalse();
             node.send(topic, Counter.of(2));
             node.send(topic, Counter.of(3));
-            assertThat(handle.changed(LONG)).isTrue();
+            assertThat(handle.changed(BOUND)).isTrue();
             assertThat(handle.get()).isEqualTo(Counter.of(3));
             assertThat(handle.changed(Duration.ZERO)).isFalse();
             node.delete(topic);
-            assertThat(handle.changed(LONG)).as("a delete is a change").isTrue();
+            assertThat(handle.changed(BOUND)).as("a delete is a change").isTrue();
             assertThat(handle.changed(Duration.ZERO)).isFalse();
         }
     }
@@ -213,8 +218,9 @@ abstract class HandleConformance {
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = join(node.syncAsync(topic))) {
-            Together.Running<Boolean> waiting = Together.start("waiting", () -> handle.changed(LONG));
-            eventually(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+            Together.Running<Boolean> waiting = Together.start("waiting", () -> handle.changed(BEYOND_BOUND));
+            eventually()
+                    .untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
             other.send(topic, Counter.of(1));
             assertThat(waiting.result()).isTrue();
             assertThat(handle.get()).isEqualTo(Counter.of(1));
@@ -228,10 +234,10 @@ abstract class HandleConformance {
         Topic<Counter> topic = nodes().counters();
         DistributedSync<Counter> closedHandle = node.sync(topic);
         DistributedSync<Counter> closedByService = node.sync(topic);
-        Together.Running<Boolean> one = Together.start("waiting-1", () -> closedHandle.changed(LONG));
-        Together.Running<Boolean> two = Together.start("waiting-2", () -> closedByService.changed(LONG));
-        eventually(() -> assertThat(one.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
-        eventually(() -> assertThat(two.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        Together.Running<Boolean> one = Together.start("waiting-1", () -> closedHandle.changed(BEYOND_BOUND));
+        Together.Running<Boolean> two = Together.start("waiting-2", () -> closedByService.changed(BEYOND_BOUND));
+        eventually().untilAsserted(() -> assertThat(one.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        eventually().untilAsserted(() -> assertThat(two.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
         closedHandle.close();
         assertThat(one.result()).isFalse();
         node.close();
@@ -244,8 +250,9 @@ abstract class HandleConformance {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
-            Together.Running<Boolean> waiting = Together.start("waiting", () -> handle.changed(LONG));
-            eventually(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
+            Together.Running<Boolean> waiting = Together.start("waiting", () -> handle.changed(BEYOND_BOUND));
+            eventually()
+                    .untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
             waiting.interrupt();
             assertThat(waiting.failure()).isInstanceOf(InterruptedException.class);
         }
@@ -274,7 +281,8 @@ abstract class HandleConformance {
         assertThat(node.status().followedTopics()).isEqualTo(1);
         assertThat(opening).isNotDone();
         assertThat(opening.cancel(false)).isTrue();
-        eventually(() -> assertThat(node.status().followedTopics()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().followedTopics()).isZero());
     }
 
     @Test
@@ -292,9 +300,10 @@ abstract class HandleConformance {
         one.close();
         assertThat(node.status().followedTopics()).isEqualTo(1);
         Version second = nodes().rival(topic, Counter.of(2));
-        eventually(() -> assertThat(two.versioned().version()).isEqualTo(second));
+        eventually().untilAsserted(() -> assertThat(two.versioned().version()).isEqualTo(second));
         two.close();
-        eventually(() -> assertThat(node.status().followedTopics()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().followedTopics()).isZero());
     }
 
     @Test
@@ -322,10 +331,12 @@ abstract class HandleConformance {
         node.sync(topic).close();
         Version second = nodes().rival(topic, Counter.of(2));
         try (DistributedSync<Counter> handle = node.sync(topic)) {
-            eventually(() -> assertThat(handle.versioned().version()).isEqualTo(second));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(handle.versioned().version()).isEqualTo(second));
             Recorder<Counter> listener = new Recorder<>();
             Subscription subscription = handle.onChange(Delivery.EVERY, listener);
-            eventually(() -> assertThat(listener.values()).contains(Counter.of(2)));
+            eventually().untilAsserted(() -> assertThat(listener.values()).contains(Counter.of(2)));
             subscription.close();
         }
     }
@@ -342,7 +353,7 @@ abstract class HandleConformance {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.LATEST, listener);
-            eventually(() -> assertThat(listener.calls()).isEqualTo(1));
+            eventually().untilAsserted(() -> assertThat(listener.calls()).isEqualTo(1));
             List<SyncStatus.TopicStatus> topics = new ArrayList<>(node.status().topics());
             assertThat(topics)
                     .extracting(SyncStatus.TopicStatus::name)
@@ -364,11 +375,12 @@ abstract class HandleConformance {
                 assertThat(one.failed()).isZero();
                 assertThat(one.resets()).isZero();
             });
-            eventually(() -> assertThat(node.status().topics().stream()
-                            .flatMap(topic -> topic.listeners().stream())
-                            .mapToLong(SyncStatus.ListenerStatus::delivered)
-                            .sum())
-                    .isEqualTo(1));
+            eventually()
+                    .untilAsserted(() -> assertThat(node.status().topics().stream()
+                                    .flatMap(topic -> topic.listeners().stream())
+                                    .mapToLong(SyncStatus.ListenerStatus::delivered)
+                                    .sum())
+                            .isEqualTo(1));
             assertThat(node.status().notCurrent()).isEmpty();
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -90,10 +90,11 @@ abstract class IsolationConformance {
         assertThat(stored(topic).counter).isEqualTo(2_500);
         for (Recorder<AppState> listener : listeners) {
             // A node that falls behind the log receives its state with a reset.
-            eventually(() -> assertThat(Stream.concat(
-                            listener.changes().stream(),
-                            listener.resets().stream().map(Recorder.Reset::current)))
-                    .anyMatch(state -> state.value().counter == 2_500));
+            eventually()
+                    .untilAsserted(() -> assertThat(Stream.concat(
+                                    listener.changes().stream(),
+                                    listener.resets().stream().map(Recorder.Reset::current)))
+                            .anyMatch(state -> state.value().counter == 2_500));
             assertThat(listener.changes())
                     .allMatch(state -> state.value().counter == state.version().revision());
         }

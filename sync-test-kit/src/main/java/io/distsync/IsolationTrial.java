@@ -1,7 +1,7 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,7 +79,8 @@ final class IsolationTrial {
                         .as("the store after %s", step)
                         .isEqualTo(model);
             }
-            eventually(() -> assertThat(textOf(replica.get(key))).isEqualTo(model));
+            eventually()
+                    .untilAsserted(() -> assertThat(textOf(replica.get(key))).isEqualTo(model));
             type.spoil(view.get());
             replica.entries().values().forEach(entry -> type.spoil(entry.value()));
             accept("!", map.update(key, appending("!")));

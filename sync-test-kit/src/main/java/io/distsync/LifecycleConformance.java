@@ -1,9 +1,9 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -117,7 +117,7 @@ abstract class LifecycleConformance {
             node.close();
             return null;
         });
-        eventually(() -> assertThat(node.isClosed()).isTrue());
+        eventually().untilAsserted(() -> assertThat(node.isClosed()).isTrue());
         assertThat(failureOf(() -> node.sendAsync(topic, Counter.of(9)))).isInstanceOf(ServiceClosedException.class);
         gate.open();
         closing.result();
@@ -218,7 +218,7 @@ abstract class LifecycleConformance {
             node.close();
             return listener.calls();
         });
-        eventually(() -> assertThat(node.isClosed()).isTrue());
+        eventually().untilAsserted(() -> assertThat(node.isClosed()).isTrue());
         inside.open();
         int atClose = closing.result();
         int deliveredAtClose = logListener.changes().size();
@@ -284,12 +284,14 @@ abstract class LifecycleConformance {
             }
             nodes().heal(node);
             awaitCurrent(handle);
-            eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(node.status().pendingUpdates()).isZero());
             if (unknown == 0) {
                 assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(1));
             }
             assertThat(node.send(topic, Counter.of(2)).value()).isEqualTo(Counter.of(2));
-            eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(2)));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(Counter.of(2)));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.listeners;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Subscription;
@@ -47,15 +47,19 @@ abstract class ListenerConformance {
                 node.send(topic, Counter.of(i));
             }
             for (Recorder<Counter> listener : all) {
-                eventually(() -> assertThat(listener.changes()).hasSize(10));
+                eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(10));
             }
-            eventually(() -> assertThat(always.errors()).hasSize(10).allMatch(e -> e == problem));
-            eventually(() -> assertThat(withError.errors()).hasSize(10).allMatch(e -> e == error));
+            eventually()
+                    .untilAsserted(() -> assertThat(always.errors()).hasSize(10).allMatch(e -> e == problem));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(withError.errors()).hasSize(10).allMatch(e -> e == error));
             assertThat(once.errors()).containsExactly(problem);
             assertThat(healthy.errors()).isEmpty();
-            eventually(() -> assertThat(listeners(node))
-                    .extracting(SyncStatus.ListenerStatus::failed)
-                    .containsExactlyInAnyOrder(1L, 10L, 10L, 0L, 10L));
+            eventually()
+                    .untilAsserted(() -> assertThat(listeners(node))
+                            .extracting(SyncStatus.ListenerStatus::failed)
+                            .containsExactlyInAnyOrder(1L, 10L, 10L, 0L, 10L));
         }
     }
 
@@ -77,8 +81,9 @@ abstract class ListenerConformance {
                 handle.onChange(i % 2 == 0 ? Delivery.EVERY : Delivery.LATEST, listener);
             }
             node.send(topic, Counter.of(1));
-            eventually(() -> assertThat(blocked)
-                    .allSatisfy(listener -> assertThat(listener.calls()).isEqualTo(1)));
+            eventually()
+                    .untilAsserted(() -> assertThat(blocked)
+                            .allSatisfy(listener -> assertThat(listener.calls()).isEqualTo(1)));
 
             Recorder<Counter> sibling = new Recorder<>();
             Recorder<Counter> otherTopicListener = new Recorder<>();
@@ -88,15 +93,16 @@ abstract class ListenerConformance {
                 node.send(topic, Counter.of(i));
                 node.send(other, Counter.of(i));
             }
-            eventually(() -> assertThat(sibling.values()).hasSize(20));
-            eventually(() -> assertThat(otherTopicListener.values()).hasSize(19));
+            eventually().untilAsserted(() -> assertThat(sibling.values()).hasSize(20));
+            eventually()
+                    .untilAsserted(() -> assertThat(otherTopicListener.values()).hasSize(19));
             assertThat(handle.get()).isEqualTo(Counter.of(20));
 
             gate.open();
             for (int i = 0; i < blocked.size(); i++) {
                 Recorder<Counter> listener = blocked.get(i);
                 int index = i;
-                eventually(() -> assertThat(listener.values()).endsWith(Counter.of(20)));
+                eventually().untilAsserted(() -> assertThat(listener.values()).endsWith(Counter.of(20)));
                 assertThat(listener.changes()).hasSize(index % 2 == 0 ? 20 : 2);
             }
         }
@@ -126,8 +132,8 @@ abstract class ListenerConformance {
                     node.optimisticUpdate(topic, state -> state.plus(1));
                 }
                 Counter now = handle.get();
-                eventually(() -> assertThat(remaining.values()).endsWith(now));
-                eventually(() -> assertThat(listeners(node)).hasSize(1));
+                eventually().untilAsserted(() -> assertThat(remaining.values()).endsWith(now));
+                eventually().untilAsserted(() -> assertThat(listeners(node)).hasSize(1));
                 assertThat(remover.calls()).isEqualTo(1);
                 watching.close();
             }
@@ -145,7 +151,8 @@ abstract class ListenerConformance {
         for (int i = 1; i <= 10; i++) {
             node.send(topic, Counter.of(i));
         }
-        eventually(() -> assertThat(node.status().followedTopics()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().followedTopics()).isZero());
         assertThat(listener.calls()).isEqualTo(1);
     }
 
@@ -170,8 +177,9 @@ abstract class ListenerConformance {
                     ending.end(handle, subscription);
                     return finished.get();
                 });
-                eventually(() -> assertThat(closing.thread().getState())
-                        .isIn(Thread.State.WAITING, Thread.State.TIMED_WAITING, Thread.State.BLOCKED));
+                eventually()
+                        .untilAsserted(() -> assertThat(closing.thread().getState())
+                                .isIn(Thread.State.WAITING, Thread.State.TIMED_WAITING, Thread.State.BLOCKED));
                 inside.open();
                 assertThat(closing.result())
                         .as("the callback had ended when close returned")

@@ -1,7 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +43,8 @@ abstract class MapFeedConformance {
             handle.onChange(Delivery.EVERY, listener);
             map.put("other", Counter.of(4));
             Versioned<Counter> last = map.put("", Counter.of(5));
-            eventually(() -> assertThat(listener.changes()).last().isEqualTo(last));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.changes()).last().isEqualTo(last));
             assertThat(listener.values()).doesNotContain(Counter.of(4), Counter.of(3));
             assertThat(handle.versioned()).isEqualTo(last);
         }
@@ -64,10 +65,10 @@ abstract class MapFeedConformance {
             map.follow(Scope.log(), Version.ABSENT, whole);
             map.follow(Scope.log(), versions.get(6), tail);
             versions.add(map.put("key", Counter.of(10)).version());
-            eventually(() -> assertThat(whole.versions()).isEqualTo(versions));
-            eventually(() -> assertThat(tail.versions()).isEqualTo(versions.subList(7, 11)));
+            eventually().untilAsserted(() -> assertThat(whole.versions()).isEqualTo(versions));
+            eventually().untilAsserted(() -> assertThat(tail.versions()).isEqualTo(versions.subList(7, 11)));
             assertThat(whole.snapshots()).isEmpty();
-            eventually(() -> assertThat(whole.states()).endsWith(FeedState.CURRENT));
+            eventually().untilAsserted(() -> assertThat(whole.states()).endsWith(FeedState.CURRENT));
         }
     }
 
@@ -82,7 +83,7 @@ abstract class MapFeedConformance {
             MapRecorder<Counter> listener = new MapRecorder<>();
             map.follow(Scope.log(), first, listener);
             Version last = nodes().rival(topic, Counter.of(2_000));
-            eventually(() -> assertThat(listener.versions()).endsWith(last));
+            eventually().untilAsserted(() -> assertThat(listener.versions()).endsWith(last));
             assertThat(listener.resets()).hasSize(1);
             assertThat(listener.resets().get(0)).isEqualTo(first);
             assertThat(listener.versions()).isSorted();
@@ -111,14 +112,14 @@ abstract class MapFeedConformance {
                 map.put("key" + i % 3, Counter.of(i));
             }
             all.forEach(listener -> listener.gate.open());
-            all.forEach(
-                    listener -> eventually(() -> assertThat(listener.resets()).hasSize(1)));
+            all.forEach(listener -> eventually()
+                    .untilAsserted(() -> assertThat(listener.resets()).hasSize(1)));
             map.remove("key0");
             Version head = map.put("last", Counter.of(1_001)).version();
             Map<String, Versioned<Counter>> expected = replica.entries();
             assertThat(expected).containsOnlyKeys("key1", "key2", "last");
             for (SlowRecorder listener : all) {
-                eventually(() -> assertThat(listener.versions()).endsWith(head));
+                eventually().untilAsserted(() -> assertThat(listener.versions()).endsWith(head));
                 assertThat(listener.resets()).hasSize(1);
                 assertThat(listener.versions()).isSorted().doesNotHaveDuplicates();
             }
@@ -142,15 +143,18 @@ abstract class MapFeedConformance {
             map.put("good", Counter.of(1));
             nodes().storeBytes(topic, "bad", malformed);
             map.put("good", Counter.of(2));
-            eventually(
-                    () -> assertThat(replica.get("good").orElseThrow().value()).isEqualTo(Counter.of(2)));
-            eventually(() -> assertThat(listener.errors())
-                    .singleElement()
-                    .satisfies(error -> assertThat(error)
-                            .isInstanceOf(UndecodableStateException.class)
-                            .hasMessageContaining(topic.name())
-                            .hasMessageNotContaining("secret")));
-            eventually(() -> assertThat(listener.value("good")).isEqualTo(Counter.of(2)));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(replica.get("good").orElseThrow().value())
+                                    .isEqualTo(Counter.of(2)));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.errors())
+                            .singleElement()
+                            .satisfies(error -> assertThat(error)
+                                    .isInstanceOf(UndecodableStateException.class)
+                                    .hasMessageContaining(topic.name())
+                                    .hasMessageNotContaining("secret")));
+            eventually().untilAsserted(() -> assertThat(listener.value("good")).isEqualTo(Counter.of(2)));
             assertThatThrownBy(() -> map.get("bad")).isInstanceOf(UndecodableStateException.class);
             assertThatThrownBy(() -> map.update("bad", state -> state.plus(1)))
                     .isInstanceOf(UndecodableStateException.class);
@@ -161,8 +165,9 @@ abstract class MapFeedConformance {
                     .isEqualTo(Counter.of(1));
             assertThat(replica.status().isCurrent()).isFalse();
             map.put("bad", Counter.of(5));
-            eventually(
-                    () -> assertThat(replica.get("bad").orElseThrow().value()).isEqualTo(Counter.of(5)));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(replica.get("bad").orElseThrow().value()).isEqualTo(Counter.of(5)));
             awaitCurrent(replica);
         }
     }
@@ -190,7 +195,7 @@ abstract class MapFeedConformance {
             assertThat(onEntries.errors()).isNotEmpty().hasOnlyElementsOfType(UndecodableStateException.class);
             assertThat(onEntries.resets()).isEmpty();
             assertThat(onEntries.snapshots()).hasSize(1);
-            eventually(() -> assertThat(replica.entries()).containsOnlyKeys("good"));
+            eventually().untilAsserted(() -> assertThat(replica.entries()).containsOnlyKeys("good"));
             assertThat(replica.status().isCurrent()).isFalse();
         }
     }
@@ -217,9 +222,11 @@ abstract class MapFeedConformance {
             for (int i = 0; i < 5; i++) {
                 map.put("key", Counter.of(i));
             }
-            eventually(() -> assertThat(throwing.changes()).hasSize(5));
-            eventually(() -> assertThat(healthy.changes()).hasSize(5));
-            eventually(() -> assertThat(throwing.errors()).hasSize(5).allMatch(error -> error == thrown));
+            eventually().untilAsserted(() -> assertThat(throwing.changes()).hasSize(5));
+            eventually().untilAsserted(() -> assertThat(healthy.changes()).hasSize(5));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(throwing.errors()).hasSize(5).allMatch(error -> error == thrown));
         }
     }
 
@@ -234,7 +241,7 @@ abstract class MapFeedConformance {
             Versioned<Counter> put = map.put("key", Counter.of(1));
             map.remove("key");
             map.put("key", Counter.of(2));
-            eventually(() -> assertThat(listener.changes()).hasSize(3));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).hasSize(3));
             MapChange<Counter> change = listener.changes().get(0);
             assertThat(change.key()).isEqualTo("key");
             assertThat(change.versioned().version()).isEqualTo(put.version());
@@ -259,8 +266,8 @@ abstract class MapFeedConformance {
         awaitCurrent(replica);
         awaitCurrent(onSubscription);
         map.put("key", Counter.of(1));
-        eventually(() -> assertThat(onReplica.changes()).hasSize(1));
-        eventually(() -> assertThat(onSubscription.entries()).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(onReplica.changes()).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(onSubscription.entries()).hasSize(1));
         map.close();
         map.close();
         assertThatThrownBy(() -> map.update("key", state -> state.plus(1))).isInstanceOf(ServiceClosedException.class);

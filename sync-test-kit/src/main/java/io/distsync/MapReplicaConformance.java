@@ -1,7 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ServiceFixture.Capability;
@@ -62,7 +62,7 @@ abstract class MapReplicaConformance {
             for (int i = 0; i < 2; i++) {
                 MapRecorder<Counter> listener = new MapRecorder<>();
                 replica.onChange(listener);
-                eventually(() -> assertThat(listener.entries()).containsOnlyKeys("before"));
+                eventually().untilAsserted(() -> assertThat(listener.entries()).containsOnlyKeys("before"));
             }
         }
     }
@@ -75,7 +75,7 @@ abstract class MapReplicaConformance {
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
             map.commit(commit -> commit.put("a", Counter.of(1)).put("b", Counter.of(2)));
-            eventually(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
             awaitCurrent(replica);
             List<MapRecorder<Counter>> listeners = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -85,7 +85,7 @@ abstract class MapReplicaConformance {
             }
             Version last = map.put("a", Counter.of(3)).version();
             for (MapRecorder<Counter> listener : listeners) {
-                eventually(() -> assertThat(listener.versions()).containsExactly(last));
+                eventually().untilAsserted(() -> assertThat(listener.versions()).containsExactly(last));
                 assertThat(listener.snapshots())
                         .singleElement()
                         .satisfies(entries -> assertThat(entries)
@@ -104,13 +104,15 @@ abstract class MapReplicaConformance {
         other.map(topic).put("before", Counter.of(1));
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
-            eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(replica.status().isCurrent()).isTrue());
             assertThat(replica.get("before").orElseThrow().value()).isEqualTo(Counter.of(1));
             assertThat(replica.get("missing")).isEmpty();
             other.map(topic).put("after", Counter.of(2));
             other.map(topic).remove("before");
             Version head = nodes().head(topic);
-            eventually(() -> assertThat(replica.version()).isEqualTo(head));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(head));
             assertThat(replica.entries()).containsOnlyKeys("after");
             Map<String, Versioned<Counter>> copy = replica.entries();
             map.put("later", Counter.of(3));
@@ -153,7 +155,9 @@ abstract class MapReplicaConformance {
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
             map.put("a", Counter.of(0));
-            eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(replica.status().isCurrent()).isTrue());
             nodes().holdFeeds(node);
             nodes().rival(topic, "b", Counter.of(1));
             Versioned<Counter> put = map.put("a", Counter.of(2));
@@ -161,7 +165,7 @@ abstract class MapReplicaConformance {
             map.remove("a");
             assertThat(replica.get("a")).isEmpty();
             nodes().releaseFeeds(node);
-            eventually(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("b");
         }
     }
@@ -177,7 +181,9 @@ abstract class MapReplicaConformance {
         writer.put("b", Counter.of(2), LeaseOptions.lease("lease", Duration.ofMinutes(10)));
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
-            eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(replica.status().isCurrent()).isTrue());
             MapRecorder<Counter> listener = new MapRecorder<>();
             Subscription subscription = replica.onChange(listener);
             Together.run(2, thread -> {
@@ -186,9 +192,9 @@ abstract class MapReplicaConformance {
                 }
             });
             writer.remove("a");
-            eventually(() -> assertThat(listener.entries()).isEqualTo(replica.entries()));
-            eventually(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
-            eventually(() -> assertThat(listener.entries()).containsOnlyKeys("b", "c0", "c1"));
+            eventually().untilAsserted(() -> assertThat(listener.entries()).isEqualTo(replica.entries()));
+            eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
+            eventually().untilAsserted(() -> assertThat(listener.entries()).containsOnlyKeys("b", "c0", "c1"));
             assertThat(listener.snapshots()).singleElement().satisfies(snapshot -> {
                 assertThat(snapshot).extracting(MapEntry::key).contains("a", "b");
             });

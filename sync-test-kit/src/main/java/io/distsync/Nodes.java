@@ -1,7 +1,8 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.ServiceFixture.Capability;
@@ -40,7 +41,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.core.ThrowingRunnable;
 
 /**
  * The nodes of one test, which share a store. This class also reads and writes the store directly, bypassing the nodes.
@@ -48,10 +48,8 @@ import org.awaitility.core.ThrowingRunnable;
  */
 public final class Nodes implements AutoCloseable {
 
-    /** The maximum wait for an expected event. It is generous, because only a failing test waits this long. */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int PAGE = 1_000;
     private static final Codec CODEC = Codec.json();
 
@@ -101,7 +99,7 @@ public final class Nodes implements AutoCloseable {
         SyncBackend backend = fixture.connect();
         SyncService.Builder builder = fixture.configure(SyncService.builder(decorator.apply(backend)))
                 .name("node" + services.size())
-                .timeout(TIMEOUT);
+                .timeout(CALL_TIMEOUT);
         SyncService service = settings.apply(builder).build();
         services.put(service, backend);
         return service;
@@ -259,29 +257,25 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    /** Waits until the assertion holds. */
-    public static void eventually(ThrowingRunnable assertion) {
-        await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).untilAsserted(assertion);
-    }
-
     /** Waits until the handle is current. */
     static void awaitCurrent(DistributedSync<?> handle) {
-        eventually(() -> assertThat(handle.status().isCurrent()).isTrue());
+        eventually().untilAsserted(() -> assertThat(handle.status().isCurrent()).isTrue());
     }
 
     /** Waits until the replica is current. */
     static void awaitCurrent(MapReplica<?> replica) {
-        eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
+        eventually()
+                .untilAsserted(() -> assertThat(replica.status().isCurrent()).isTrue());
     }
 
     /** Waits until the last feed state that the listener received is {@code CURRENT}. */
     static void awaitCurrent(MapRecorder<?> listener) {
-        eventually(() -> assertThat(listener.states()).endsWith(FeedState.CURRENT));
+        eventually().untilAsserted(() -> assertThat(listener.states()).endsWith(FeedState.CURRENT));
     }
 
     /** Waits until the handle is stale. */
     static void awaitStale(DistributedSync<?> handle) {
-        eventually(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
+        eventually().untilAsserted(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
     }
 
     /** Returns the status of every listener of the node. */
@@ -292,7 +286,9 @@ public final class Nodes implements AutoCloseable {
     }
 
     static <T> T join(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(50, TimeUnit.SECONDS).join();
+        return stage.toCompletableFuture()
+                .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     /** Returns the exception that the call throws or that its future fails with. */
@@ -304,7 +300,7 @@ public final class Nodes implements AutoCloseable {
             return thrown;
         }
         try {
-            Object value = future.get(50, TimeUnit.SECONDS);
+            Object value = future.get(BOUND.toSeconds(), TimeUnit.SECONDS);
             throw new AssertionError("expected a failure, but the result is " + value);
         } catch (ExecutionException e) {
             return Objects.requireNonNull(e.getCause());
@@ -365,7 +361,9 @@ public final class Nodes implements AutoCloseable {
 
     /** Waits until the threads of the closed services have ended. */
     static void checkThreads() {
-        eventually(() -> assertThat(serviceThreads()).as("leaked threads").isEmpty());
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(serviceThreads()).as("leaked threads").isEmpty());
     }
 
     static List<String> serviceThreads() {

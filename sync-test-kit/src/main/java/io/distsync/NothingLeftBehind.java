@@ -1,7 +1,7 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.ForwardingSyncBackend;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCallback {
 
     private static final String THREAD_PREFIX = "distsync-";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Namespace NAMESPACE = Namespace.create(NothingLeftBehind.class);
 
     private final Set<WatchedSubscription> open = ConcurrentHashMap.newKeySet();
@@ -56,13 +55,10 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
     public void afterEach(ExtensionContext context) {
         ThreadsBefore before = context.getStore(NAMESPACE)
                 .getOrDefault(Thread.class, ThreadsBefore.class, new ThreadsBefore(Set.of()));
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> {
-                    assertThat(open).as("subscriptions left open").isEmpty();
-                    assertThat(startedSince(before)).as("leaked threads").isEmpty();
-                });
+        eventually().pollDelay(Duration.ZERO).untilAsserted(() -> {
+            assertThat(open).as("subscriptions left open").isEmpty();
+            assertThat(startedSince(before)).as("leaked threads").isEmpty();
+        });
     }
 
     private static List<String> startedSince(ThreadsBefore before) {

@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Recorder.assertConsecutive;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.TopicOptions;
@@ -37,13 +37,15 @@ abstract class OverflowConformance {
             handle.onChange(Delivery.EVERY, slow);
             handle.onChange(Delivery.LATEST, latest);
             Versioned<Counter> first = node.send(topic, Counter.of(1));
-            eventually(() -> assertThat(slow.calls() + latest.calls()).isEqualTo(2));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(slow.calls() + latest.calls()).isEqualTo(2));
             for (int i = 2; i <= 3 * SMALL_BUFFER; i++) {
                 node.send(topic, Counter.of(i));
             }
             gate.open();
             Versioned<Counter> last = node.send(topic, Counter.of(1_000));
-            eventually(() -> assertThat(slow.resets()).hasSize(1));
+            eventually().untilAsserted(() -> assertThat(slow.resets()).hasSize(1));
             Recorder.Reset<Counter> reset = slow.resets().get(0);
             Version lastBeforeReset = slow.changes().stream()
                     .map(Versioned::version)
@@ -52,13 +54,13 @@ abstract class OverflowConformance {
             assertThat(reset.from()).as("the last delivered version").isEqualTo(lastBeforeReset);
             assertThat(reset.to().isNewerThan(reset.from())).isTrue();
             assertThat(reset.current().version()).isEqualTo(reset.to());
-            eventually(() -> assertThat(lastDelivered(slow)).isEqualTo(last.version()));
+            eventually().untilAsserted(() -> assertThat(lastDelivered(slow)).isEqualTo(last.version()));
             List<Versioned<Counter>> afterwards = slow.changes().stream()
                     .filter(change -> change.version().isNewerThan(reset.to()))
                     .toList();
             assertConsecutive(afterwards);
             assertThat(slow.resets()).hasSize(1);
-            eventually(() -> assertThat(latest.values()).endsWith(Counter.of(1_000)));
+            eventually().untilAsserted(() -> assertThat(latest.values()).endsWith(Counter.of(1_000)));
             assertThat(latest.resets()).isEmpty();
         }
     }
@@ -80,7 +82,7 @@ abstract class OverflowConformance {
                 node.send(topic, Counter.of(i));
             }
             gate.open();
-            eventually(() -> assertThat(seen).last().isEqualTo(3L * SMALL_BUFFER));
+            eventually().untilAsserted(() -> assertThat(seen).last().isEqualTo(3L * SMALL_BUFFER));
             assertThat(seen).isSorted().doesNotHaveDuplicates();
         }
     }
@@ -100,7 +102,7 @@ abstract class OverflowConformance {
             handle.onChange(Delivery.EVERY, quick);
             handle.publisher().subscribe(lowDemand);
             node.send(topic, Counter.ZERO);
-            eventually(() -> assertThat(lowDemand.items).hasSize(1)); // before its buffer overflows
+            eventually().untilAsserted(() -> assertThat(lowDemand.items).hasSize(1)); // before its buffer overflows
             List<CompletableFuture<?>> sent = new ArrayList<>();
             for (int i = 1; i <= 5_000; i++) {
                 sent.add(node.sendAsync(topic, Counter.of(i)));
@@ -109,13 +111,17 @@ abstract class OverflowConformance {
                 }
             }
             sent.forEach(Nodes::join);
-            eventually(() -> assertThat(lastDelivered(quick)).isEqualTo(nodes().head(topic))); // the feed may lag
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(lastDelivered(quick)).isEqualTo(nodes().head(topic))); // the feed may lag
             gate.open();
-            eventually(() -> assertThat(lastDelivered(stuck)).isEqualTo(nodes().head(topic)));
+            eventually().untilAsserted(() -> assertThat(lastDelivered(stuck)).isEqualTo(nodes().head(topic)));
             assertThat(stuck.changes()).hasSizeLessThan(1_000);
             assertThat(lowDemand.items).hasSize(1);
             lowDemand.request(10_000);
-            eventually(() -> assertThat(lowDemand.failure.get()).isInstanceOf(SkippedChangesException.class));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(lowDemand.failure.get()).isInstanceOf(SkippedChangesException.class));
             assertThat(lowDemand.items).hasSizeLessThanOrEqualTo(SMALL_BUFFER + 2);
             assertConsecutive(lowDemand.items);
         }
@@ -133,9 +139,9 @@ abstract class OverflowConformance {
             handle.onChange(change -> delivered.add(new WeakReference<>(change.value())));
             handle.onChange(change -> deliveredToSecond.incrementAndGet());
             nodes().rivalBurst(topic, 900, 900);
-            eventually(() -> assertThat(delivered).hasSize(900));
-            eventually(() -> assertThat(deliveredToSecond).hasValue(900));
-            eventually(() -> {
+            eventually().untilAsserted(() -> assertThat(delivered).hasSize(900));
+            eventually().untilAsserted(() -> assertThat(deliveredToSecond).hasValue(900));
+            eventually().untilAsserted(() -> {
                 System.gc();
                 assertThat(delivered.subList(0, 300)) // an in-process log may still hold the later states
                         .extracting(WeakReference::get)

@@ -1,9 +1,9 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
@@ -173,7 +173,8 @@ abstract class PipelineConformance {
             assertThat(updates.stream().map(update -> join(update).version()).distinct())
                     .hasSizeLessThanOrEqualTo(10);
             assertThat(node.fetchLatest(topic)).contains(last);
-            eventually(() -> assertThat(listener.changes()).last().isEqualTo(last));
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.changes()).last().isEqualTo(last));
             assertThat(listener.changes()).hasSizeLessThanOrEqualTo(10);
         }
         assertThat(nodes().log(topic)).hasSizeLessThanOrEqualTo(10);

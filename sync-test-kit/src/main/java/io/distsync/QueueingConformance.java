@@ -1,8 +1,8 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.error.DeadlineExceededException;
@@ -42,7 +42,8 @@ abstract class QueueingConformance {
                 flags.add(Thread.currentThread().isInterrupted());
             }
         });
-        eventually(() -> assertThat(node.status().pendingUpdates()).isEqualTo(2));
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isEqualTo(2));
         waiting.interrupt();
         assertThat(waiting.failure()).isInstanceOf(NotAppliedException.class).hasMessageContaining("interrupt");
         assertThat(flags).containsExactly(true);
@@ -177,7 +178,8 @@ abstract class QueueingConformance {
         }
         assertThat(node.status().pendingUpdates()).isEqualTo(1);
         gate.open();
-        eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isZero());
     }
 
     @Test
@@ -215,7 +217,8 @@ abstract class QueueingConformance {
         assertThat(queued).isInstanceOf(DeadlineExceededException.class);
         gate.open();
         boolean slowApplied = slow.result();
-        eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().pendingUpdates()).isZero());
         long stored =
                 node.fetchLatest(topic).map(state -> state.value().value()).orElse(0L);
         assertThat(stored).as("the stored state matches the reported outcome").isEqualTo(slowApplied ? 1 : 0);

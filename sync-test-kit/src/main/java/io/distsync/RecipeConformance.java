@@ -1,12 +1,11 @@
 package io.distsync;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(60)
 public abstract class RecipeConformance {
 
-    protected static final Duration BOUND = Duration.ofSeconds(20);
+    protected static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     /** Realistic names, plus two names that resemble the encoded form of another name. */
     protected static final List<String> NAMES = List.of(
@@ -47,10 +46,6 @@ public abstract class RecipeConformance {
     @AfterEach
     void closeStore() {
         nodes.close();
-    }
-
-    protected static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(5));
     }
 
     /** Waits for the next renewal of a lease, which shows as an increase of the remaining time. */

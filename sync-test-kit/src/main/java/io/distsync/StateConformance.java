@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -99,7 +99,7 @@ abstract class StateConformance {
             assertThat(node.fetchLatest(topic)).contains(before);
             Versioned<Counter> next = node.optimisticUpdate(topic, state -> state.plus(1));
             assertThat(next.version().revision()).isEqualTo(before.version().revision() + 1);
-            eventually(() -> assertThat(listener.changes()).containsExactly(before, next));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).containsExactly(before, next));
         }
         assertThat(nodes().log(topic)).hasSize(2);
     }
@@ -134,7 +134,7 @@ abstract class StateConformance {
             Versioned<Counter> result = node.optimisticUpdate(topic, state -> Counter.of(state.value()));
             assertThat(result).isEqualTo(before);
             Versioned<Counter> next = node.optimisticUpdate(topic, state -> state.plus(1));
-            eventually(() -> assertThat(listener.changes()).containsExactly(before, next));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).containsExactly(before, next));
         }
         assertThat(nodes().log(topic)).hasSize(2);
     }

@@ -1,5 +1,7 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +14,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs test code on separate threads. */
 public final class Together {
-
-    private static final long TIMEOUT_SECONDS = 50;
 
     private Together() {}
 
@@ -52,7 +52,7 @@ public final class Together {
         /** Waits for the thread and returns its result. Fails if the thread threw an exception. */
         T result() {
             try {
-                return task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                return task.get(BOUND.toSeconds(), TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw new AssertionError("thread " + thread.getName() + " failed: " + e.getCause(), e.getCause());
             } catch (TimeoutException e) {
@@ -68,7 +68,7 @@ public final class Together {
         /** Waits for the thread and returns the exception that it threw. */
         Throwable failure() {
             try {
-                T value = task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                T value = task.get(BOUND.toSeconds(), TimeUnit.SECONDS);
                 throw new AssertionError("expected a failure, but the result is " + value);
             } catch (ExecutionException e) {
                 return Objects.requireNonNull(e.getCause());

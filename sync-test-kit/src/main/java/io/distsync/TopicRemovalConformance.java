@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -72,16 +72,16 @@ abstract class TopicRemovalConformance {
                 MapReplica<Counter> replica = other.map(topic).replica()) {
             replica.onChange(listener);
             awaitCurrent(own);
-            eventually(() -> assertThat(listener.entries()).containsKey("a"));
+            eventually().untilAsserted(() -> assertThat(listener.entries()).containsKey("a"));
 
             node.removeTopic(topic);
 
             assertThat(own.entries()).isEmpty();
-            eventually(() -> assertThat(listener.entries()).isEmpty());
+            eventually().untilAsserted(() -> assertThat(listener.entries()).isEmpty());
             awaitCurrent(replica);
             assertThat(replica.entries()).isEmpty();
             node.map(topic).put("b", Counter.of(3));
-            eventually(() -> assertThat(listener.entries()).containsOnlyKeys("b"));
+            eventually().untilAsserted(() -> assertThat(listener.entries()).containsOnlyKeys("b"));
         }
     }
 
@@ -95,7 +95,7 @@ abstract class TopicRemovalConformance {
 
             node.removeTopic(topic);
 
-            eventually(() -> assertThat(listener.changes()).anyMatch(state -> !state.present()));
+            eventually().untilAsserted(() -> assertThat(listener.changes()).anyMatch(state -> !state.present()));
             assertThat(listener.resets()).isEmpty();
         }
     }
@@ -114,7 +114,7 @@ abstract class TopicRemovalConformance {
             node.removeTopic(topic);
 
             nodes().heal(other);
-            eventually(() -> assertThat(replica.entries()).isEmpty());
+            eventually().untilAsserted(() -> assertThat(replica.entries()).isEmpty());
             awaitCurrent(replica);
         }
     }

@@ -1,8 +1,8 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
-import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,17 +37,22 @@ abstract class TracingConformance {
             awaitCurrent(handle);
             handle.onChange(Delivery.EVERY, new Recorder<>());
             writer.optimisticUpdate(topic, state -> state.plus(1));
-            eventually(() -> assertThat(deliveries.of("delivery")).containsExactly("call-1 delivered"));
+            eventually()
+                    .untilAsserted(() -> assertThat(deliveries.of("delivery")).containsExactly("call-1 delivered"));
             handle.onChange(Delivery.LATEST, new Recorder<>());
-            eventually(() ->
-                    assertThat(deliveries.of("delivery")).containsExactly("call-1 delivered", "call-1 delivered"));
+            eventually()
+                    .untilAsserted(() -> assertThat(deliveries.of("delivery"))
+                            .containsExactly("call-1 delivered", "call-1 delivered"));
             replica.onChange(new MapRecorder<>());
-            eventually(() -> assertThat(deliveries.of("delivery")).contains("none delivered"));
+            eventually()
+                    .untilAsserted(() -> assertThat(deliveries.of("delivery")).contains("none delivered"));
             deliveries.entries().clear();
 
             writer.delete(topic);
 
-            eventually(() -> assertThat(deliveries.of("delivery")).hasSize(3).containsOnly("call-2 delivered"));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(deliveries.of("delivery")).hasSize(3).containsOnly("call-2 delivered"));
         }
     }
 
@@ -63,7 +68,8 @@ abstract class TracingConformance {
             assertThat(subscription).isNotNull();
             writer.map(topic).commit(commit -> commit.put("a", Counter.of(1)).put("b", Counter.of(2)));
 
-            eventually(() -> assertThat(deliveries.of("delivery")).contains("call-1 delivered"));
+            eventually()
+                    .untilAsserted(() -> assertThat(deliveries.of("delivery")).contains("call-1 delivered"));
             assertThat(deliveries.of("delivery").stream().filter(each -> each.startsWith("call")))
                     .hasSize(1);
         }
@@ -86,9 +92,10 @@ abstract class TracingConformance {
             gate.open();
             updates.forEach(Nodes::join);
 
-            eventually(
-                    () -> assertThat(tracing.of("delivery")).containsExactly("call-2 delivered", "call-4 delivered"));
-            eventually(() -> assertThat(tracing.of("attempt")).contains("call-2 of 3 committed"));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(tracing.of("delivery")).containsExactly("call-2 delivered", "call-4 delivered"));
+            eventually().untilAsserted(() -> assertThat(tracing.of("attempt")).contains("call-2 of 3 committed"));
         }
     }
 
@@ -198,7 +205,8 @@ abstract class TracingConformance {
 
             assertThat(writer.send(topic, Counter.of(1)).value()).isEqualTo(Counter.of(1));
 
-            eventually(() -> assertThat(deliveries.of("delivery")).hasSize(1));
+            eventually()
+                    .untilAsserted(() -> assertThat(deliveries.of("delivery")).hasSize(1));
             return deliveries.of("delivery").get(0);
         }
     }

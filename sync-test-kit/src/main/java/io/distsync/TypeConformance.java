@@ -1,6 +1,6 @@
 package io.distsync;
 
-import static io.distsync.Nodes.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,7 +114,7 @@ abstract class TypeConformance {
         SyncService node = nodes().open();
         assertThat(node.fetchLatest(after).orElseThrow().value()).isEqualTo(new Settings(5, "eu", null));
         try (DistributedSync<Settings> handle = node.sync(after)) {
-            eventually(() -> assertThat(handle.get()).isEqualTo(new Settings(5, "eu", null)));
+            eventually().untilAsserted(() -> assertThat(handle.get()).isEqualTo(new Settings(5, "eu", null)));
         }
     }
 

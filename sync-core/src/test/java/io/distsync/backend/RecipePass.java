@@ -1,8 +1,9 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -47,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,15 +61,13 @@ import java.util.stream.Stream;
  */
 public final class RecipePass implements AutoCloseable {
 
-    private static final Duration WAIT = Duration.ofSeconds(60);
-
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final SyncService one;
     private final SyncService other;
 
     private RecipePass(SyncBackend first, SyncBackend second) {
-        one = own(SyncService.builder(first).timeout(WAIT).build());
-        other = own(SyncService.builder(second).timeout(WAIT).build());
+        one = own(SyncService.builder(first).timeout(BOUND).build());
+        other = own(SyncService.builder(second).timeout(BOUND).build());
     }
 
     /** Runs the pass on two backends of one empty store, and closes them. */
@@ -100,7 +98,7 @@ public final class RecipePass implements AutoCloseable {
                 .toList()
                 .forEach(CompletableFuture::join);
         one.optimisticUpdate(visits, count -> count + 1);
-        until("the view has every update", () -> view.get() == 21);
+        eventually("the view has every update").until(() -> view.get() == 21);
     }
 
     private void leases() {
@@ -111,16 +109,16 @@ public final class RecipePass implements AutoCloseable {
         map.put("long", "b", LeaseOptions.lease("long", Duration.ofMinutes(10)));
         assertThat(map.keepAlive(List.of(new Lease("sessions", "long", "long"))))
                 .isEmpty();
-        until(
-                "only the short lease expires",
-                () -> replica.get("long").isPresent() && replica.get("short").isEmpty());
+        eventually("only the short lease expires")
+                .until(() ->
+                        replica.get("long").isPresent() && replica.get("short").isEmpty());
     }
 
     private void locks() {
         SyncLocks waiter = own(SyncLocks.using(other));
-        LockGrant held = own(SyncLocks.using(one)).tryLock("ledger", WAIT).orElseThrow();
+        LockGrant held = own(SyncLocks.using(one)).tryLock("ledger", BOUND).orElseThrow();
         assertThat(waiter.tryLock("ledger", Duration.ZERO)).isEmpty();
-        var waiting = waiter.tryLockAsync("ledger", WAIT, LockOptions.defaults());
+        var waiting = waiter.tryLockAsync("ledger", BOUND, LockOptions.defaults());
         held.close();
         try (LockGrant next = waiting.join().orElseThrow()) {
             Topic<Long> ledger = Topic.of("ledger", Long.class).withInitial(() -> 0L);
@@ -133,7 +131,7 @@ public final class RecipePass implements AutoCloseable {
     private void semaphoresAndCounters() {
         own(own(SyncSemaphores.using(one))
                 .semaphore("doors", 1)
-                .tryAcquire(WAIT)
+                .tryAcquire(BOUND)
                 .orElseThrow());
         assertThat(own(SyncSemaphores.using(other)).semaphore("doors", 1).tryAcquire(Duration.ZERO))
                 .isEmpty();
@@ -144,7 +142,8 @@ public final class RecipePass implements AutoCloseable {
     private void registry() {
         SyncRegistry client = own(SyncRegistry.using(other));
         own(SyncRegistry.using(one)).register(ServiceInstance.of("shop", "127.0.0.1", 1));
-        until("the instance is listed", () -> client.instances("shop").all().size() == 1);
+        eventually("the instance is listed")
+                .until(() -> client.instances("shop").all().size() == 1);
     }
 
     private void configuration() {
@@ -152,21 +151,21 @@ public final class RecipePass implements AutoCloseable {
                 .watch(ConfigSnapshot.empty(List.of()), ConfigSnapshot::values);
         own(SyncConfig.builder(one, "shop").build())
                 .write(ConfigChange.of("default", 0).set("banner", "open"));
-        until("the configuration arrives", () -> live.get().equals(Map.of("banner", "open")));
+        eventually("the configuration arrives").until(() -> live.get().equals(Map.of("banner", "open")));
     }
 
     private void caches() {
         CacheOptions options = CacheOptions.defaults().withSettlingTime(Duration.ZERO);
         SyncCache<String, String> writer = own(SyncCaches.using(one)).cache("prices", String.class, options);
         SyncCache<String, String> reader = own(SyncCaches.using(other)).cache("prices", String.class, options);
-        until("the caches connect", () -> writer.mode() == CacheMode.NORMAL && reader.mode() == CacheMode.NORMAL);
+        eventually("the caches connect")
+                .until(() -> writer.mode() == CacheMode.NORMAL && reader.mode() == CacheMode.NORMAL);
         for (Runnable invalidation :
                 List.<Runnable>of(() -> writer.evict("tea"), writer::clear, () -> writer.put("tea", "new"))) {
-            until(
-                    "the value is cached",
-                    () -> "old".equals(reader.get("tea", key -> "old")) && reader.getIfPresent("tea") != null);
+            eventually("the value is cached")
+                    .until(() -> "old".equals(reader.get("tea", key -> "old")) && reader.getIfPresent("tea") != null);
             invalidation.run();
-            until("the value is invalidated", () -> !"old".equals(reader.getIfPresent("tea")));
+            eventually("the value is invalidated").until(() -> !"old".equals(reader.getIfPresent("tea")));
         }
     }
 
@@ -176,9 +175,8 @@ public final class RecipePass implements AutoCloseable {
                 .map(node ->
                         own(SyncShards.builder(node).defaults(options).build()).join("aisles", 2))
                 .toList();
-        until(
-                "each member owns a shard",
-                () -> members.stream().allMatch(member -> member.owned().size() == 1));
+        eventually("each member owns a shard")
+                .until(() -> members.stream().allMatch(member -> member.owned().size() == 1));
     }
 
     private void jobs() {
@@ -189,9 +187,8 @@ public final class RecipePass implements AutoCloseable {
                         "report",
                         JobSchedule.fixedDelay(Duration.ofDays(1)).withInitialDelay(Duration.ofMillis(1)),
                         run -> runs.incrementAndGet());
-        until(
-                "the job has run",
-                () -> runs.get() > 0 && !observer.history("report").isEmpty());
+        eventually("the job has run")
+                .until(() -> runs.get() > 0 && !observer.history("report").isEmpty());
     }
 
     private void eventsAndElections() {
@@ -210,8 +207,9 @@ public final class RecipePass implements AutoCloseable {
         writer.aggregates(Accounts.BALANCE).handle("alice", 4L);
 
         assertThat(Accounts.amounts(reader.read("alice", 0, 10))).containsExactly(1L, 2L, 4L);
-        until("the projection has every event", () -> sum.get(Accounts.SUM).equals(Optional.of(7L)));
-        until("the handler has every event", () -> handled.size() == 3);
+        eventually("the projection has every event")
+                .until(() -> sum.get(Accounts.SUM).equals(Optional.of(7L)));
+        eventually("the handler has every event").until(() -> handled.size() == 3);
     }
 
     private void operations(SyncBackend backend) {
@@ -225,14 +223,10 @@ public final class RecipePass implements AutoCloseable {
                 .isPresent();
         // One attempt of a request has a quarter of the timeout.
         BackupSummary backup = assertDoesNotThrow(() ->
-                SyncBackups.of(backend).withTimeout(WAIT.multipliedBy(4)).backUp(OutputStream.nullOutputStream()));
+                SyncBackups.of(backend).withTimeout(BOUND.multipliedBy(4)).backUp(OutputStream.nullOutputStream()));
         assertThat(backup.fences()).isPositive();
         assertThat(other.removeTopic(room)).isTrue();
         assertThat(one.fetchLatest(room)).isEmpty();
-    }
-
-    private static void until(String expectation, Callable<Boolean> condition) {
-        await(expectation).atMost(WAIT).until(condition);
     }
 
     private <T extends AutoCloseable> T own(T resource) {

@@ -1,5 +1,7 @@
 package io.distsync.backup;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.Test;
 /** Changes projections and their event store between the copies of their topics. */
 class CheckpointBackupTest extends BackupTestBase {
 
-    private static final Duration BOUND = Duration.ofSeconds(40);
     private static final String EVENTS = "events:accounts";
 
     @AutoClose
@@ -74,9 +74,7 @@ class CheckpointBackupTest extends BackupTestBase {
     private Version process(Projection projection, String stream, long amount) {
         Version position = old.book(stream, amount);
         assertThat(projection.whenProcessed(position)).succeedsWithin(BOUND);
-        Awaitility.await()
-                .atMost(BOUND)
-                .pollInterval(Duration.ofMillis(5))
+        eventually()
                 .until(() -> from.entries("projection:accounts").stream()
                         .anyMatch(entry ->
                                 new String(entry.payload().bytes(), UTF_8).contains(String.valueOf(position.link()))));

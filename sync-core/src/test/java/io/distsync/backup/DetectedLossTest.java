@@ -1,8 +1,8 @@
 package io.distsync.backup;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -130,13 +130,13 @@ class DetectedLossTest extends BackupTestBase {
                 LossWatch own = new LossWatch(node, "a", time, new VirtualTime())) {
             node.send(NOTE, "text");
             DistributedSync<String> view = node.sync(NOTE);
-            await().atMost(node.timeout()).until(() -> view.status().isCurrent());
+            eventually().until(() -> view.status().isCurrent());
             assertThat(own.check()).isEmpty();
 
             redis.call("UNLINK", "shop:kv:{note}", "shop:stream:{note}", "shop:req:{note}", "shop:old:{note}");
             redis.call("CLIENT", "KILL", "TYPE", "pubsub");
 
-            await().atMost(node.timeout())
+            eventually()
                     .ignoreExceptions()
                     .until(() -> own.check().orElseThrow().evidence().startsWith("topic 'note' went back"));
         }

@@ -1,11 +1,11 @@
 package io.distsync.cache;
 
-import static io.distsync.cache.CacheTestCase.BOUND;
 import static io.distsync.cache.CacheTestCase.KEY;
 import static io.distsync.cache.CacheTestCase.LONG;
 import static io.distsync.cache.CacheTestCase.OPTIONS;
-import static io.distsync.cache.CacheTestCase.eventually;
 import static io.distsync.cache.ManualStore.POSITION;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;

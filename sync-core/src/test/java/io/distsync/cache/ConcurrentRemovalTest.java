@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
-import static io.distsync.cache.CacheTestCase.BOUND;
-import static io.distsync.cache.CacheTestCase.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;

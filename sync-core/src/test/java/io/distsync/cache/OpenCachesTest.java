@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -34,7 +35,7 @@ class OpenCachesTest {
         log.setLevel(Level.INFO);
         caches.start();
         caches.open("a", service.codec().format(String.class), CacheOptions.defaults());
-        CacheTestCase.eventually().until(() -> caches.mode() == CacheMode.NORMAL);
+        eventually().until(() -> caches.mode() == CacheMode.NORMAL);
     }
 
     @AfterEach

@@ -1,7 +1,7 @@
 package io.distsync.counter;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 class LeasedCounterCloseTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final Duration LEASE = Duration.ofMinutes(1);
 
     /** More shares than one commit deletes, so the failed close never reaches the last share. */
@@ -66,7 +65,7 @@ class LeasedCounterCloseTest {
     }
 
     private void flushUntil(Callable<Boolean> condition) {
-        await().atMost(BOUND).until(() -> {
+        eventually().until(() -> {
             time.advance(Duration.ZERO);
             return condition.call();
         });

@@ -1,8 +1,8 @@
 package io.distsync.counter;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Queues additions behind a commit whose reply is withheld, and tests the commit that they share. */
 class SharedAdditionsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final List<Commit> commits = new CopyOnWriteArrayList<>();
@@ -43,7 +43,7 @@ class SharedAdditionsTest {
                             : (commits.size() == 1 ? firstReply : secondReply).thenCompose(released -> reply);
                 }
             })
-            .timeout(BOUND)
+            .timeout(CALL_TIMEOUT)
             .build();
     private final SyncCounters counters = SyncCounters.using(service);
     private final SyncCounter counter = counters.counter("x");
@@ -72,7 +72,7 @@ class SharedAdditionsTest {
                 .map(CompletableFuture::join)
                 .isEqualTo(LongStream.rangeClosed(1, 51).boxed().toList());
         assertThat(commits).map(commit -> commit.mutations().size()).containsExactly(1, 50);
-        await().atMost(BOUND)
+        eventually()
                 .until(() ->
                         received.equals(LongStream.rangeClosed(1, 51).boxed().toList()));
     }
@@ -94,7 +94,7 @@ class SharedAdditionsTest {
 
         assertThat(sums.get(1).cancel(false)).isTrue();
         firstReply.complete(null);
-        await().atMost(BOUND).until(() -> commits.size() == 2);
+        eventually().until(() -> commits.size() == 2);
         assertThat(sums.get(3).cancel(false)).isFalse();
         release();
 

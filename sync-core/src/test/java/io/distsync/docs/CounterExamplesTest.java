@@ -1,7 +1,7 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.counter.LeasedCounter;
@@ -45,7 +45,7 @@ class CounterExamplesTest {
     void leasedCounterAddsTheSharesOfAllNodes() {
         cluster.node(SyncCounters::using).leased("jobs").add("printer-1", 2);
         LeasedCounter witness = cluster.node(SyncCounters::using).leased("jobs");
-        await().until(() -> witness.total() == 2);
+        eventually().until(() -> witness.total() == 2);
         SyncCounters counters = SyncCounters.using(service);
 
         LeasedCounter jobs = counters.leased("jobs");

@@ -1,7 +1,7 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
@@ -70,7 +70,7 @@ class ElectionExamplesTest {
             }
         });
 
-        await().until(candidacy::isLeader);
+        eventually().until(candidacy::isLeader);
         assertThat(cluster.node(SyncElections::using).observe("importer").leader())
                 .isPresent();
         elections.close();
@@ -102,7 +102,7 @@ class ElectionExamplesTest {
     void loop() {
         try (SyncElections elections = SyncElections.using(service)) {
             Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
-            await().until(() -> importer.calls.contains("import"));
+            eventually().until(() -> importer.calls.contains("import"));
             candidacy.close();
         }
         assertThat(importer.calls).last().isEqualTo("stop");
@@ -119,7 +119,7 @@ class ElectionExamplesTest {
                 .withHealth(importer::isConnected, Duration.ofSeconds(2));
         try (SyncElections elections = SyncElections.using(service)) {
             Candidacy candidacy = elections.join("importer", primary, new ImportLoop(importer));
-            await().until(candidacy::isLeader);
+            eventually().until(candidacy::isLeader);
             assertThat(cluster.node(SyncElections::using).observe("importer").leader())
                     .isPresent();
         }
@@ -130,7 +130,7 @@ class ElectionExamplesTest {
         SyncMap<String> map = service.map(Topic.of("imported", String.class));
         try (SyncElections elections = SyncElections.using(service)) {
             Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
-            await().until(candidacy::isLeader);
+            eventually().until(candidacy::isLeader);
             LeaderTerm term = candidacy.term().orElseThrow();
             CommitOutcome<String> written =
                     map.commit(commit -> commit.fence(term.fence()).put("position", "4711"));
@@ -147,7 +147,7 @@ class ElectionExamplesTest {
         Candidacy candidacy = cluster.node(
                         node -> SyncElections.builder(node).owner("host-1").build())
                 .join("importer", new ImportLoop(importer));
-        await().until(candidacy::isLeader);
+        eventually().until(candidacy::isLeader);
 
         try (SyncElections elections = SyncElections.using(service)) {
             ElectionView view = elections.observe("importer");

@@ -1,7 +1,7 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.CasResult;
 import io.distsync.DistributedSync;
@@ -65,7 +65,7 @@ class EntryExamplesTest {
 
         assertThat(shown).containsExactly("new checkout");
         remote.remove("new-checkout");
-        await().until(() -> !newCheckout.get());
+        eventually().until(() -> !newCheckout.get());
     }
 
     @Test

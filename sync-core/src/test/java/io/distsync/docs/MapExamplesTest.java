@@ -1,7 +1,7 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
@@ -138,7 +138,7 @@ class MapExamplesTest {
             }
         });
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("1 shipped"));
+        eventually().until(() -> shown.contains("1 shipped"));
         following.close();
         assertThat(shown).containsExactly("1 shipped");
     }
@@ -153,7 +153,7 @@ class MapExamplesTest {
                 orders.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
 
         cluster.node().map(orders.topic()).put("later", "ordered");
-        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("later"));
+        eventually().until(() -> shown.contains("later"));
         subscription.close();
         assertThat(shown).containsExactly("later");
     }

@@ -1,7 +1,7 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
@@ -26,8 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the examples in docs/recipes/registry.md. */
 class RegistryExamplesTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ExampleCluster cluster = new ExampleCluster();
     private final SyncService service = cluster.node();
@@ -65,7 +63,7 @@ class RegistryExamplesTest {
         assertThat(orders.all()).containsExactly(registration.instance());
         registration.update(instance -> instance.withWeight(1));
         registration.drain();
-        await().atMost(TIMEOUT).until(() -> orders.available().isEmpty());
+        eventually().until(() -> orders.available().isEmpty());
         assertThat(registration.instance().weight()).isEqualTo(1);
         assertThat(registration.instance().status()).isEqualTo(InstanceStatus.DRAINING);
         registry.close();
@@ -98,7 +96,7 @@ class RegistryExamplesTest {
                     after.service(),
                     before.all().size(),
                     after.all().size()));
-            await().atMost(TIMEOUT).until(() -> log.lines.size() == 1);
+            eventually().until(() -> log.lines.size() == 1);
             assertThat(log.lines.get(0)).endsWith("[orders, 0, 1]");
             watching.close();
         }
@@ -136,7 +134,7 @@ class RegistryExamplesTest {
             });
             cluster.node(SyncRegistry::using).register(instance);
             assertThat(registration.drain()).isEqualTo(RegistrationStatus.REPLACED);
-            await().atMost(TIMEOUT).until(() -> log.lines.size() == 1);
+            eventually().until(() -> log.lines.size() == 1);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.distsync.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.CasResult;
 import io.distsync.Delivery;
@@ -147,7 +147,7 @@ class UpdateExamplesTest {
         Subscription full = state.onChange(Delivery.EVERY, new Audit());
         cluster.node().optimisticUpdate(AppState.class, before -> before.plus(1));
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains(new AppState(1, "")));
+        eventually().until(() -> shown.contains(new AppState(1, "")));
         full.close();
     }
 
@@ -183,7 +183,7 @@ class UpdateExamplesTest {
         Flow.Publisher<Versioned<AppState>> changes = state.publisher();
         changes.subscribe(new OneByOne());
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> !shown.isEmpty());
+        eventually().until(() -> !shown.isEmpty());
     }
 
     private final class OneByOne implements Flow.Subscriber<Versioned<AppState>> {

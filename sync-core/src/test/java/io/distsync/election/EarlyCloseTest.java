@@ -1,8 +1,9 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncMap;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,10 +56,6 @@ class EarlyCloseTest {
         elections.close();
         service.close();
         store.close();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(RecordingListener.BOUND).pollInterval(Duration.ofMillis(2));
     }
 
     private static boolean joins(Commit commit) {
@@ -113,7 +109,7 @@ class EarlyCloseTest {
         CompletableFuture<Void> gone = ((Candidate) candidacy).leave();
         assertThat(gone).isNotDone();
         held.release();
-        assertThat(gone).succeedsWithin(RecordingListener.BOUND);
+        assertThat(gone).succeedsWithin(BOUND);
         candidacy.close();
     }
 
@@ -148,7 +144,7 @@ class EarlyCloseTest {
             candidate.start();
             assertThat(timers.pendingTasks()).as("timers").isZero();
             busy.complete(null);
-            assertThat(gone).succeedsWithin(RecordingListener.BOUND);
+            assertThat(gone).succeedsWithin(BOUND);
             assertThatNothingIsLeft();
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncMap;
@@ -27,7 +27,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(60)
 class ElectionFaultTest {
 
-    private static final Duration BOUND = RecordingListener.BOUND;
     private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofSeconds(1));
 
     @RegisterExtension
@@ -61,10 +59,6 @@ class ElectionFaultTest {
         others.close();
         foreignService.close();
         store.close();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(2));
     }
 
     private static boolean leads(Commit commit) {

@@ -1,17 +1,14 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
-import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ElectionStatusTest {
-
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     private static final LeadershipListener NOTHING = new LeadershipListener() {
         @Override
@@ -30,7 +27,7 @@ class ElectionStatusTest {
                 SyncElections others = SyncElections.builder(two).owner("two").build()) {
             assertThat(leading.status()).isEmpty();
             Candidacy first = leading.join("importer", NOTHING);
-            await().atMost(LONG).until(first::isLeader);
+            eventually().until(first::isLeader);
             others.join("importer", NOTHING);
             ElectionView view = others.observe("exporter");
 
@@ -38,7 +35,7 @@ class ElectionStatusTest {
                 assertThat(status.name()).isEqualTo("importer");
                 assertThat(status.term()).isEqualTo(first.term().orElseThrow().token());
             });
-            await().atMost(LONG)
+            eventually()
                     .untilAsserted(() -> assertThat(others.status())
                             .hasSize(2)
                             .satisfiesExactly(

@@ -1,7 +1,7 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -40,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class ManyCandidatesTest {
 
-    private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofMinutes(1));
+    private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofMinutes(10));
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
@@ -62,10 +61,6 @@ class ManyCandidatesTest {
         service.close();
         others.close();
         store.close();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(RecordingListener.BOUND).pollInterval(Duration.ofMillis(2));
     }
 
     private SyncMap<StoredCandidate> stored(SyncService by) {

@@ -1,7 +1,8 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
@@ -14,7 +15,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,10 +49,6 @@ class ThreadExhaustionTest {
         store.close();
     }
 
-    private static ConditionFactory eventually() {
-        return await().atMost(RecordingListener.BOUND).pollInterval(Duration.ofMillis(2));
-    }
-
     @Test
     void anotherCandidateWinsIfElectedCannotRun() {
         threads.exhausted = true;
@@ -78,7 +74,7 @@ class ThreadExhaustionTest {
 
     @Test
     void revokedThatCannotBeCalledCountsAsReturned() {
-        CandidateOptions longLease = OPTIONS.withLease(Duration.ofMinutes(1)); // rules out an expiry
+        CandidateOptions longLease = OPTIONS.withLease(Duration.ofMinutes(10)); // rules out an expiry
         Candidacy candidacy = elections.join("x", longLease, events);
         LeaderTerm term = events.term(1);
         Candidacy other = otherElections.join("x", OPTIONS, otherEvents);
@@ -124,7 +120,7 @@ class ThreadExhaustionTest {
         assertThat(elections.status()).hasSize(1);
         threads.exhausted = false;
         eventually().until(() -> elections.status().isEmpty());
-        assertThat(closing).succeedsWithin(RecordingListener.BOUND);
+        assertThat(closing).succeedsWithin(BOUND);
     }
 
     /** A pool that can fail as if the operating system had no threads left. */

@@ -3,9 +3,10 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.EventHandlerOptions.fromBeginning;
 import static io.distsync.event.EventHandlerOptions.fromNow;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.admin.Resource;
@@ -35,8 +36,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests event handlers with a clock that jumps, and with a store that the test makes unavailable. */
 @Timeout(60)
 class EventHandlerTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(30);
 
     private final AtomicLong jumpedMillis = new AtomicLong();
     private final List<Long> handled = new CopyOnWriteArrayList<>();
@@ -163,11 +162,11 @@ class EventHandlerTest {
         });
         assertThat(handler.status().problem()).contains("not started");
         handler.start(elections);
-        await().atMost(BOUND).until(() -> handler.status().state() == ProjectionStatus.State.RUNNING);
+        eventually().until(() -> handler.status().state() == ProjectionStatus.State.RUNNING);
         jumpedMillis.addAndGet(3_600_000);
         Version end = book(1);
         assertThat(called).succeedsWithin(BOUND);
-        await().atMost(BOUND).until(() -> !handler.timeWithoutProgress().isZero());
+        eventually().until(() -> !handler.timeWithoutProgress().isZero());
 
         jumpedMillis.addAndGet(30_000);
 
@@ -224,7 +223,7 @@ class EventHandlerTest {
 
         handler.start(elections);
 
-        await().atMost(BOUND).until(() -> handler.status().state() == State.RETRYING);
+        eventually().until(() -> handler.status().state() == State.RETRYING);
         assertThat(handled).containsExactly(1L);
         unavailable = false;
         assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
@@ -263,7 +262,7 @@ class EventHandlerTest {
 
         handler.start(elections);
 
-        await().atMost(BOUND).until(() -> handler.status().state() == State.RETRYING);
+        eventually().until(() -> handler.status().state() == State.RETRYING);
         unavailable = false;
         assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
         assertThat(handled).containsExactly(1L);
@@ -298,7 +297,7 @@ class EventHandlerTest {
 
     private List<Long> handledAfterAcceptedLoss() {
         EventHandler handler = define(fromNow(), event -> {}).start(elections);
-        await().atMost(BOUND).until(() -> handler.status().state() == State.FAILED);
+        eventually().until(() -> handler.status().state() == State.FAILED);
         handler.resumeAcceptingLoss();
         assertThat(handler.whenProcessed(book(3))).succeedsWithin(BOUND);
         return handled;

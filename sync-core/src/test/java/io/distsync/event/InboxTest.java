@@ -1,9 +1,9 @@
 package io.distsync.event;
 
 import static io.distsync.event.Accounts.booked;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.ForwardingSyncBackend;
@@ -33,12 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how readers at the end of an event store share the reads of their node. */
 class InboxTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalSyncBackend backend = LocalSyncBackend.create();
     private final CommitGate gate = new CommitGate();
     private final SyncService service =
-            SyncService.builder(backend).tracing(gate).timeout(BOUND).build();
+            SyncService.builder(backend).tracing(gate).timeout(CALL_TIMEOUT).build();
     private final EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES);
     private final RawTopic topic = new RawTopic(service, "events:accounts", TopicOptions.Retention.changes(20_000));
     private final AppendWatch watch = new AppendWatch(topic, Runnable::run);
@@ -78,7 +78,7 @@ class InboxTest {
 
         store.erase("a", 10);
 
-        await().atMost(BOUND).until(inbox::isEmpty);
+        eventually().until(inbox::isEmpty);
         assertThat(inbox.next(cursor, 100))
                 .filteredOn(event -> event.stream().equals("a"))
                 .extracting(StoredEvent::isLive)
@@ -92,7 +92,7 @@ class InboxTest {
 
         store.trim(store.position());
 
-        await().atMost(BOUND).until(inbox::isEmpty);
+        eventually().until(inbox::isEmpty);
         assertThatThrownBy(() -> inbox.next(cursor, 100)).isInstanceOf(EventsGoneException.class);
     }
 
@@ -103,8 +103,8 @@ class InboxTest {
 
         book();
 
-        assertThatThrownBy(() -> await().atMost(BOUND)
-                        .until(() -> !inbox.next(cursor, 100).isEmpty()))
+        assertThatThrownBy(
+                        () -> eventually().until(() -> !inbox.next(cursor, 100).isEmpty()))
                 .isInstanceOf(EventsGoneException.class);
     }
 
@@ -114,14 +114,14 @@ class InboxTest {
 
         Accounts.fill(store, "a", 2 * StoreCursor.MAX_PAGE_EVENTS);
 
-        await().atMost(BOUND).until(inbox::isEmpty);
+        eventually().until(inbox::isEmpty);
         assertThat(inbox.next(cursor, 3)).extracting(StoredEvent::number).containsExactly(1L, 2L, 3L);
     }
 
     private void collect(Runnable append) {
         inbox.next(cursor, 100);
         append.run();
-        await().atMost(BOUND).until(() -> !inbox.isEmpty());
+        eventually().until(() -> !inbox.isEmpty());
     }
 
     private Version book() {

@@ -1,8 +1,9 @@
 package io.distsync.event;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -132,7 +133,7 @@ class MutableStatesTest {
 
         store.projection("rows", rows, FailurePolicy.STOP, Duration.ZERO).start(elections);
 
-        await().until(() -> rows.get("a").isPresent());
+        eventually().until(() -> rows.get("a").isPresent());
         assertThat(rows.list("", null, 9).values()).hasSize(2).containsOnly(new Cart(List.of("tea", "milk")));
     }
 
@@ -154,7 +155,7 @@ class MutableStatesTest {
             assertThat(store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO)
                             .start(elections)
                             .whenProcessed(last))
-                    .succeedsWithin(Duration.ofSeconds(20));
+                    .succeedsWithin(BOUND);
 
             assertThat(logged.list).singleElement().asString().contains("Tally", "rebuild");
         } finally {

@@ -1,8 +1,9 @@
 package io.distsync.event;
 
 import static io.distsync.event.Accounts.booked;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
@@ -24,7 +25,6 @@ import java.util.function.Supplier;
 /** Nodes that each have two subscribers, two subscribers of a stream and a projection in memory. */
 public final class ReadingFleet implements AutoCloseable {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final int NODES = 3;
     private static final int COMMITS = 10;
     private static final List<String> COHORT = List.of("a", "b", "c", "d", "e");
@@ -77,15 +77,14 @@ public final class ReadingFleet implements AutoCloseable {
         for (int i = 0; i < COMMITS; i++) { // The streams become busy enough to form a cohort.
             gate.append(writer, COHORT, stream -> booked(1));
         }
-        await().atMost(BOUND).until(() -> received.tryAcquire(COMMITS * readers));
+        eventually().until(() -> received.tryAcquire(COMMITS * readers));
         assertReads(reads, () -> gate.append(writer, COHORT, stream -> booked(1)));
-        await().atMost(BOUND)
-                .until(() -> writer.bytes() > 0 && nodes.stream().allMatch(node -> node.bytes() == writer.bytes()));
+        eventually().until(() -> writer.bytes() > 0 && nodes.stream().allMatch(node -> node.bytes() == writer.bytes()));
     }
 
     /** Repeats a round that includes the start of a reader or the periodic check of a projection. */
     private void assertReads(LongSupplier reads, Runnable append) {
-        await().atMost(BOUND).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             long before = reads.getAsLong();
             for (int i = 0; i < COMMITS; i++) {
                 append.run();

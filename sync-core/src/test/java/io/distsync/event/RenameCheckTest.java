@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncMap;
@@ -7,7 +8,6 @@ import io.distsync.SyncService;
 import io.distsync.election.SyncElections;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +33,7 @@ class RenameCheckTest {
 
     @BeforeEach
     void runFormerHandler() {
-        assertThat(former.start(elections).whenProcessed(checkpoint)).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(former.start(elections).whenProcessed(checkpoint)).succeedsWithin(BOUND);
     }
 
     @AfterEach

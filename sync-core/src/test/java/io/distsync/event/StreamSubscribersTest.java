@@ -1,8 +1,9 @@
 package io.distsync.event;
 
 import static io.distsync.event.Accounts.booked;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Change;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Counts the reads and threads of subscribers to single streams, and withholds the feed from them. */
 class StreamSubscribersTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final List<String> BUSY = List.of("a", "b", "c", "d", "e");
 
     private final LocalSyncBackend backend = LocalSyncBackend.create();
@@ -53,7 +54,7 @@ class StreamSubscribersTest {
     private final SyncService writing =
             SyncService.builder(backend).tracing(gate).build();
     private final SyncService reading =
-            SyncService.builder(new ObservedBackend()).timeout(BOUND).build();
+            SyncService.builder(new ObservedBackend()).timeout(CALL_TIMEOUT).build();
     private final EventStore<Event> writer = EventStore.open(writing, "accounts", Accounts.TYPES);
     private final EventStore<Event> reader = EventStore.open(reading, "accounts", Accounts.TYPES);
 
@@ -74,7 +75,7 @@ class StreamSubscribersTest {
         replies = new CompletableFuture<>();
         IntStream.range(0, 200).forEach(i -> subscribe("idle" + i));
         replies.complete(null);
-        await().atMost(BOUND).until(() -> readsOfIdleStreams() >= 200);
+        eventually().until(() -> readsOfIdleStreams() >= 200);
 
         for (long number = 2; number <= 20; number++) {
             writer.append("a", Expected.any(), booked(1));
@@ -134,7 +135,7 @@ class StreamSubscribersTest {
             gate.append(writer, BUSY, stream -> booked(1));
         }
         BlockingQueue<Object> received = subscribe("a");
-        await().atMost(BOUND).until(() -> received.size() == 5);
+        eventually().until(() -> received.size() == 5);
         received.clear();
         CompletableFuture<Void> refused = new CompletableFuture<>();
         beforeRead = selection -> {

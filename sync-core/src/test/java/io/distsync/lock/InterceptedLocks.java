@@ -1,7 +1,5 @@
 package io.distsync.lock;
 
-import static org.awaitility.Awaitility.await;
-
 import io.distsync.MapEntry;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
@@ -14,14 +12,15 @@ import io.distsync.internal.queue.QueueEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A fixture with the locks of two nodes on one store. A test backend intercepts the store calls of the first node. */
 abstract class InterceptedLocks<B extends SyncBackend> {
 
-    static final Duration LONG = Duration.ofSeconds(20);
+    /** Shorter than the default lease, so that an expiring lease cannot end a wait. */
+    static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
+
     static final Topic<Contender> QUEUE = Topic.of("lock:x", Contender.class).withIdleExpiry(SyncLocks.IDLE);
 
     @RegisterExtension
@@ -52,10 +51,6 @@ abstract class InterceptedLocks<B extends SyncBackend> {
         service.close();
         otherService.close();
         store.close();
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(LONG).pollInterval(Duration.ofMillis(2));
     }
 
     /** Returns the keys of all entries, in queue order. */

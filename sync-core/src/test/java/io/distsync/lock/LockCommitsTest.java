@@ -1,5 +1,6 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Commit;
@@ -37,11 +38,13 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
     }
 
     private CompletableFuture<Optional<LockGrant>> request() {
-        return locks.tryLockAsync("x", LONG, OPTIONS);
+        return locks.tryLockAsync("x", WITHIN_LEASE, OPTIONS);
     }
 
     private static LockGrant granted(CompletableFuture<Optional<LockGrant>> pending) {
-        return pending.orTimeout(20, TimeUnit.SECONDS).join().orElseThrow();
+        return pending.orTimeout(WITHIN_LEASE.toSeconds(), TimeUnit.SECONDS)
+                .join()
+                .orElseThrow();
     }
 
     @Test
@@ -77,7 +80,7 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         CompletableFuture<Optional<LockGrant>> second = request();
         CompletableFuture<Optional<LockGrant>> third = request();
         eventually().until(() -> queue().size() == 3);
-        CompletableFuture<Optional<LockGrant>> elsewhere = otherLocks.tryLockAsync("x", LONG, OPTIONS);
+        CompletableFuture<Optional<LockGrant>> elsewhere = otherLocks.tryLockAsync("x", WITHIN_LEASE, OPTIONS);
         eventually().until(() -> queue().size() == 4);
         interceptor.pause();
 
@@ -114,7 +117,7 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         assertThat(released).as("release with a pending delete").isNotDone();
         assertThat(queue()).hasSize(2);
         interceptor.resume();
-        assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
+        assertThat(released).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.RELEASED);
         assertThat(grant.isValid()).isTrue();
         grant.close();
     }
@@ -141,7 +144,7 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         LockOptions shared = OPTIONS.shared();
         List<LockGrant> held = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            held.add(locks.tryLock("x", LONG, shared).orElseThrow());
+            held.add(locks.tryLock("x", WITHIN_LEASE, shared).orElseThrow());
         }
         interceptor.pause();
         CompletableFuture<Optional<LockGrant>> behind = request();
@@ -151,9 +154,9 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         otherService.map(QUEUE).remove(queue().get(1));
         interceptor.resume();
 
-        assertThat(released.get(0)).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
-        assertThat(released.get(1)).succeedsWithin(LONG).isEqualTo(Release.ALREADY_LOST);
-        assertThat(released.get(2)).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
+        assertThat(released.get(0)).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.RELEASED);
+        assertThat(released.get(1)).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.ALREADY_LOST);
+        assertThat(released.get(2)).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.RELEASED);
         granted(behind).close();
         assertThat(queue()).isEmpty();
     }
@@ -171,13 +174,13 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         interceptor.fail(new RejectedException("rejected by the test"));
 
         together.forEach(pending -> assertThat(pending)
-                .failsWithin(LONG)
+                .failsWithin(WITHIN_LEASE)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(RejectedException.class));
-        assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
+        assertThat(released).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.RELEASED);
         granted(request()).close();
-        eventually().until(() -> queue().isEmpty());
+        eventually().atMost(WITHIN_LEASE).until(() -> queue().isEmpty());
     }
 
     @Test
@@ -194,10 +197,10 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         assertThat(interceptor.sent().get(2)).as("the delete and the join").isEqualTo(2);
         interceptor.fail(new RejectedException("rejected by the test"));
 
-        assertThat(rejected).failsWithin(LONG);
-        assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
+        assertThat(rejected).failsWithin(WITHIN_LEASE);
+        assertThat(released).succeedsWithin(WITHIN_LEASE).isEqualTo(Release.RELEASED);
         granted(second).close();
-        eventually().until(() -> queue().isEmpty());
+        eventually().atMost(WITHIN_LEASE).until(() -> queue().isEmpty());
     }
 
     /** Delays commits until the test forwards or fails them. */

@@ -1,5 +1,7 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncMap;
@@ -37,30 +39,30 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
     @Test
     void replyToARetriedJoinDoesNotGrantABusyLock() {
-        LockGrant held = otherLocks.tryLock("x", LONG).orElseThrow();
+        LockGrant held = otherLocks.tryLock("x", WITHIN_LEASE).orElseThrow();
         AtomicReference<CompletableFuture<Optional<LockGrant>>> behind = new AtomicReference<>();
         interceptor.afterTheNextJoin(() -> {
-            behind.set(otherLocks.tryLockAsync("x", LONG, LockOptions.defaults()));
+            behind.set(otherLocks.tryLockAsync("x", WITHIN_LEASE, LockOptions.defaults()));
             eventually().until(() -> queue().size() == 3);
         });
 
-        CompletableFuture<Optional<LockGrant>> middle = locks.tryLockAsync("x", LONG, LockOptions.defaults());
+        CompletableFuture<Optional<LockGrant>> middle = locks.tryLockAsync("x", WITHIN_LEASE, LockOptions.defaults());
 
         eventually().until(() -> interceptor.reads() > 0);
-        eventually().until(() -> queue().size() == 3);
+        eventually().atMost(WITHIN_LEASE).until(() -> queue().size() == 3);
         assertThat(middle).isNotDone();
         assertThat(held.isValid()).isTrue();
         held.close();
-        assertThat(middle).succeedsWithin(LONG);
+        assertThat(middle).succeedsWithin(WITHIN_LEASE);
         assertThat(behind.get()).isNotDone();
         middle.join().orElseThrow().close();
-        assertThat(behind.get()).succeedsWithin(LONG);
+        assertThat(behind.get()).succeedsWithin(WITHIN_LEASE);
         Objects.requireNonNull(behind.get()).join().orElseThrow().close();
     }
 
     @Test
     void foreignEntryWithTheSameKeyIsNotDeleted() {
-        LockGrant old = locks.tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(1)))
+        LockGrant old = locks.tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofSeconds(1)))
                 .orElseThrow();
         List<LossReason> lost = new CopyOnWriteArrayList<>();
         old.onLost(lost::add);
@@ -69,7 +71,7 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
         stored.put(key, new Contender("from another epoch", 1, false)); // a new epoch reuses keys
 
-        eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
+        eventually().atMost(WITHIN_LEASE).untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
         assertThat(old.release()).isEqualTo(Release.ALREADY_LOST);
         assertThat(otherLocks.tryLock("x", Duration.ZERO))
                 .as("the foreign entry still holds the lock")
@@ -80,18 +82,18 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
     @Test
     void staleHolderDoesNotHandOffForAForeignEntryWithTheSameKey() {
-        LockGrant stale = locks.tryLock("x", LONG).orElseThrow();
+        LockGrant stale = locks.tryLock("x", WITHIN_LEASE).orElseThrow();
         SyncMap<Contender> stored = otherService.map(QUEUE);
         String key = queue().get(0);
         stored.put(key, new Contender("from another epoch", 1, false));
-        CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("x", LONG);
+        CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("x", WITHIN_LEASE);
         eventually().until(() -> queue().size() == 2);
 
         assertThat(stale.release()).isEqualTo(Release.ALREADY_LOST);
         assertThat(waiting).isNotDone();
 
         stored.remove(key);
-        assertThat(waiting).succeedsWithin(LONG);
+        assertThat(waiting).succeedsWithin(WITHIN_LEASE);
         waiting.join().orElseThrow().close();
     }
 
@@ -100,26 +102,28 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
         CountDownLatch end = new CountDownLatch(1);
         try {
             LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofSeconds(1));
-            LockGrant held = locks.tryLock("x", LONG, shortLease).orElseThrow();
+            LockGrant held = locks.tryLock("x", WITHIN_LEASE, shortLease).orElseThrow();
             CountDownLatch blocking = new CountDownLatch(2);
-            for (Duration wait : List.of(Duration.ofMillis(10), LONG)) {
+            for (Duration wait : List.of(Duration.ofMillis(10), WITHIN_LEASE)) {
                 var unused = locks.tryLockAsync("x", wait, shortLease).thenAccept(grant -> {
                     blocking.countDown();
                     try {
-                        boolean ended = end.await(30, TimeUnit.SECONDS);
+                        boolean ended = end.await(BOUND.toSeconds(), TimeUnit.SECONDS);
                         grant.filter(some -> ended).ifPresent(LockGrant::close);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 });
             }
-            LockGrant other = locks.tryLock("y", LONG, shortLease).orElseThrow();
-            eventually().until(() -> queue().size() == 2); // the first waiter has timed out, and its callback blocks
+            LockGrant other = locks.tryLock("y", WITHIN_LEASE, shortLease).orElseThrow();
+            eventually()
+                    .atMost(WITHIN_LEASE)
+                    .until(() -> queue().size() == 2); // the first waiter has timed out, and its callback blocks
 
             assertThat(held.release())
                     .as("release while the successor's callback blocks")
                     .isEqualTo(Release.RELEASED);
-            assertThat(blocking.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(blocking.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
             AtomicLong before = new AtomicLong(Long.MAX_VALUE);
             eventually().until(() -> {
                 long now = other.remaining().toNanos();
@@ -130,16 +134,17 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
         } finally {
             end.countDown();
         }
-        eventually().until(() -> queue().size() == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queue().size() == 0);
     }
 
     @Test
     void futureThatIsCompletedByATimeoutLeavesTheQueue() {
-        try (LockGrant held = locks.tryLock("x", LONG).orElseThrow()) {
-            CompletableFuture<Optional<LockGrant>> waiting =
-                    locks.tryLockAsync("x", LONG, LockOptions.defaults()).orTimeout(50, TimeUnit.MILLISECONDS);
-            assertThat(waiting).failsWithin(LONG);
-            eventually().until(() -> queue().size() == 1);
+        try (LockGrant held = locks.tryLock("x", WITHIN_LEASE).orElseThrow()) {
+            CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync(
+                            "x", WITHIN_LEASE, LockOptions.defaults())
+                    .orTimeout(50, TimeUnit.MILLISECONDS);
+            assertThat(waiting).failsWithin(WITHIN_LEASE);
+            eventually().atMost(WITHIN_LEASE).until(() -> queue().size() == 1);
             assertThat(held.isValid()).isTrue();
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(60)
 class LockStatusTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    /** Shorter than the default lease, so that an expiring lease cannot end a wait. */
+    private static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
@@ -44,8 +45,9 @@ class LockStatusTest {
         try (SyncLocks shortLeased = SyncLocks.builder(service)
                 .defaults(LockOptions.defaults().withLease(lease))
                 .build()) {
-            try (LockGrant a = shortLeased.tryLock("a", LONG).orElseThrow();
-                    LockGrant b = shortLeased.tryLockAsync("b", LONG).join().orElseThrow()) {
+            try (LockGrant a = shortLeased.tryLock("a", WITHIN_LEASE).orElseThrow();
+                    LockGrant b =
+                            shortLeased.tryLockAsync("b", WITHIN_LEASE).join().orElseThrow()) {
                 assertThat(a.remaining()).isBetween(Duration.ZERO, lease);
                 assertThat(b.remaining()).isBetween(Duration.ZERO, lease);
             }
@@ -55,9 +57,9 @@ class LockStatusTest {
     @Test
     void statusListsHoldersAndWaitersByName() {
         Instant before = Instant.now().minusSeconds(5);
-        LockGrant b = locks.tryLock("b", LONG).orElseThrow();
-        LockGrant a = locks.tryLock("a", LONG).orElseThrow();
-        var waiting = locks.tryLockAsync("a", LONG);
+        LockGrant b = locks.tryLock("b", WITHIN_LEASE).orElseThrow();
+        LockGrant a = locks.tryLock("a", WITHIN_LEASE).orElseThrow();
+        var waiting = locks.tryLockAsync("a", WITHIN_LEASE);
 
         List<HoldStatus> status = locks.status();
         assertThat(status).extracting(HoldStatus::name).containsExactly("a", "b");
@@ -85,8 +87,8 @@ class LockStatusTest {
     @Test
     void sharedHoldersAreListedOldestFirst() {
         LockOptions shared = LockOptions.defaults().shared();
-        LockGrant first = locks.tryLock("a", LONG, shared).orElseThrow();
-        LockGrant second = locks.tryLock("a", LONG, shared).orElseThrow();
+        LockGrant first = locks.tryLock("a", WITHIN_LEASE, shared).orElseThrow();
+        LockGrant second = locks.tryLock("a", WITHIN_LEASE, shared).orElseThrow();
 
         assertThat(locks.status().get(0).grants())
                 .extracting(HoldStatus.Grant::token)
@@ -97,20 +99,23 @@ class LockStatusTest {
 
     @Test
     void everyOutcomeIsRecorded() {
-        LockGrant held = locks.tryLock("a", LONG).orElseThrow();
+        LockGrant held = locks.tryLock("a", WITHIN_LEASE).orElseThrow();
         assertThat(locks.tryLock("a", Duration.ZERO)).isEmpty();
-        CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("a", LONG);
-        await().atMost(LONG).untilAsserted(() -> assertThat(recorded.events).containsExactly("GRANTED", "BUSY"));
+        CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("a", WITHIN_LEASE);
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(recorded.events).containsExactly("GRANTED", "BUSY"));
 
         held.close();
         waiting.join().orElseThrow().close();
-        LockGrant inUse = locks.tryLock("b", LONG).orElseThrow();
-        var last = locks.tryLockAsync("b", LONG);
+        LockGrant inUse = locks.tryLock("b", WITHIN_LEASE).orElseThrow();
+        var last = locks.tryLockAsync("b", WITHIN_LEASE);
         locks.close();
 
-        await().atMost(LONG).until(last::isCompletedExceptionally);
+        eventually().atMost(WITHIN_LEASE).until(last::isCompletedExceptionally);
         inUse.close();
-        await().atMost(LONG)
+        eventually()
+                .atMost(WITHIN_LEASE)
                 .untilAsserted(() -> assertThat(recorded.events)
                         .containsExactlyInAnyOrder(
                                 "GRANTED", "BUSY", "GRANTED", "GRANTED", "FAILED", "held", "held", "held"));
@@ -118,10 +123,11 @@ class LockStatusTest {
 
     @Test
     void lossIsRecordedWithItsReason() {
-        LockGrant held = locks.tryLock("a", LONG, LockOptions.defaults().withMaximumHold(Duration.ofMillis(50)))
+        LockGrant held = locks.tryLock("a", WITHIN_LEASE, LockOptions.defaults().withMaximumHold(Duration.ofMillis(50)))
                 .orElseThrow();
 
-        await().atMost(LONG)
+        eventually()
+                .atMost(WITHIN_LEASE)
                 .untilAsserted(
                         () -> assertThat(recorded.events).containsExactlyInAnyOrder("GRANTED", "MAXIMUM_HOLD", "held"));
         held.close();

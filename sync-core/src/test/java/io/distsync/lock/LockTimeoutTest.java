@@ -1,5 +1,6 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.error.NotAppliedException;
@@ -24,12 +25,13 @@ class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
     void entryWrittenAfterTheTimeoutIsDeleted() {
         interceptor.pause();
         assertThat(locks.tryLockAsync("x", Duration.ZERO))
-                .failsWithin(LONG)
+                .failsWithin(WITHIN_LEASE)
                 .withThrowableThat()
                 .withCauseInstanceOf(OutcomeUnknownException.class);
 
         interceptor.resume();
         eventually()
+                .atMost(WITHIN_LEASE)
                 .until(() -> otherLocks.tryLock("x", Duration.ZERO), Optional::isPresent)
                 .orElseThrow()
                 .close();
@@ -51,10 +53,10 @@ class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         caller.start();
         eventually().until(() -> interceptor.sent().size() == 1);
         caller.interrupt();
-        caller.join(LONG.toMillis());
+        caller.join(WITHIN_LEASE.toMillis());
         assertThat(failure.get()).isInstanceOf(NotAppliedException.class).hasMessageContaining("interrupted");
 
         interceptor.resume();
-        eventually().until(() -> queue().isEmpty());
+        eventually().atMost(WITHIN_LEASE).until(() -> queue().isEmpty());
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.NothingLeftBehind;
@@ -77,7 +78,9 @@ class LockWakeUpsTest {
             }
             int before = counting.calls();
             first.close();
-            CompletableFuture.allOf(all).orTimeout(60, TimeUnit.SECONDS).join();
+            CompletableFuture.allOf(all)
+                    .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             assertThat(order).isSorted().hasSize(waiters);
             return (counting.calls() - before) / (double) waiters;
         }
@@ -97,7 +100,9 @@ class LockWakeUpsTest {
             }
             int before = counting.calls();
             first.close();
-            CompletableFuture.allOf(all).orTimeout(60, TimeUnit.SECONDS).join();
+            CompletableFuture.allOf(all)
+                    .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             assertThat((counting.calls() - before) / (double) all.length)
                     .as("store calls per permit, two per wake-up")
                     .isBetween(1.0, 6.0);

@@ -1,8 +1,8 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.distsync.NothingLeftBehind;
@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(60)
 class HealthCheckTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @RegisterExtension
@@ -47,7 +46,7 @@ class HealthCheckTest {
     }
 
     private static boolean healthy(HealthCheck check, int port) {
-        return healthy(check, port, BOUND);
+        return healthy(check, port, CALL_TIMEOUT);
     }
 
     private static boolean healthy(HealthCheck check, int port, Duration timeout) {
@@ -194,10 +193,6 @@ class HealthCheckTest {
 
     private HealthChecker checker(HealthCheck check) {
         return new HealthChecker(check, options, () -> at(1), healthChanges::add, runtime);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(2));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -32,7 +32,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +42,6 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class RegistrationFaultTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final ServiceInstance INSTANCE =
             ServiceInstance.of("orders", "10.0.0.1", 8080).withId("one");
 
@@ -72,10 +70,6 @@ class RegistrationFaultTest {
         longTimeoutService.close();
         others.close();
         store.close();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(2));
     }
 
     private List<ServiceInstance> stored() {

@@ -1,10 +1,9 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RegistryStatusTest {
@@ -21,8 +20,7 @@ class RegistryStatusTest {
             assertThat(registry.registrations()).containsExactly(registration);
 
             registration.close();
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> registry.registrations().isEmpty());
+            eventually().until(() -> registry.registrations().isEmpty());
         }
     }
 }

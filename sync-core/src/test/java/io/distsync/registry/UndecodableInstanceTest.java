@@ -1,7 +1,7 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,7 +12,6 @@ import io.distsync.SyncMetrics;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.local.LocalSyncBackend;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class UndecodableInstanceTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final ServiceInstance INSTANCE =
             ServiceInstance.of("orders", "10.0.0.1", 8080).withId("good");
 
@@ -89,13 +87,13 @@ class UndecodableInstanceTest {
         foreign.put("bad", "no instance");
         registry.register(INSTANCE);
         ServiceView view = registry.instances("orders");
-        await().atMost(BOUND).until(() -> view.find("good").isPresent());
+        eventually().until(() -> view.find("good").isPresent());
         assertThat(view.all()).containsExactly(INSTANCE);
         assertReported(1);
 
         foreign.put("bad", "no instance either");
         registry.register(INSTANCE.withId("later"));
-        await().atMost(BOUND).until(() -> view.find("later").isPresent());
+        eventually().until(() -> view.find("later").isPresent());
         assertThat(view.all()).hasSize(2);
         assertReported(2);
     }

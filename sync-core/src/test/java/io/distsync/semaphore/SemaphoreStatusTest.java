@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class SemaphoreStatusTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    /** Shorter than the default lease, so that an expiring lease cannot end a wait. */
+    private static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
 
     @Test
     void holdersAndWaitersAppearInStatusAndMetrics() {
@@ -27,8 +28,8 @@ class SemaphoreStatusTest {
                         SyncSemaphores.builder(service).metrics(metrics).build()) {
             SyncSemaphore exports = semaphores.semaphore("exports", 1);
             assertThat(semaphores.status()).isEmpty();
-            Permit held = exports.tryAcquire(LONG).orElseThrow();
-            var waiting = exports.tryAcquireAsync(LONG);
+            Permit held = exports.tryAcquire(WITHIN_LEASE).orElseThrow();
+            var waiting = exports.tryAcquireAsync(WITHIN_LEASE);
 
             assertThat(semaphores.status()).singleElement().satisfies(status -> {
                 assertThat(status.name()).isEqualTo("exports");
@@ -36,7 +37,7 @@ class SemaphoreStatusTest {
                 assertThat(status.waiting()).isEqualTo(1);
             });
             held.close();
-            assertThat(waiting).succeedsWithin(LONG);
+            assertThat(waiting).succeedsWithin(WITHIN_LEASE);
             waiting.toCompletableFuture().join().orElseThrow().close(); // an open permit keeps its threads running
             assertThat(outcomes).containsOnly(HoldMetrics.Outcome.GRANTED).isNotEmpty();
         }

@@ -1,5 +1,6 @@
 package io.distsync.shard;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -81,11 +82,11 @@ class ShardGroupTest extends ShardTestBase {
                 new CountDownLatch(1).await();
             }
         });
-        soon().until(() -> running.get() == 20);
+        eventually().until(() -> running.get() == 20);
 
         member.group().close();
 
-        soon().untilAsserted(() -> assertThat(member.stops()).hasSize(20).containsOnly(StopReason.CLOSED));
+        eventually().untilAsserted(() -> assertThat(member.stops()).hasSize(20).containsOnly(StopReason.CLOSED));
     }
 
     @Test
@@ -147,7 +148,7 @@ class ShardGroupTest extends ShardTestBase {
 
         entries.remove(entries.readAllAsync(prefix).join().entries().get(0).key());
 
-        soon().until(() -> !before.isValid());
+        eventually().until(() -> !before.isValid());
         assertThat(member.awaitShard().token()).isGreaterThan(before.token());
     }
 
@@ -162,7 +163,7 @@ class ShardGroupTest extends ShardTestBase {
             });
             Joined member = node.join(1, OPTIONS, NO_WORK);
 
-            soon().until(() -> {
+            eventually().until(() -> {
                 time.advance(Duration.ofSeconds(1));
                 return member.group().owns("key");
             });
@@ -174,11 +175,11 @@ class ShardGroupTest extends ShardTestBase {
         Node node = new Node();
         node.connection.holdFeed();
         Joined member = node.join(1, OPTIONS, NO_WORK);
-        soon().until(() -> node.connection.applied() == 1);
+        eventually().until(() -> node.connection.applied() == 1);
         MapPage<StoredGroupEntry> joined = node.entries().readAllAsync("").join();
 
         node.connection.injectSnapshot(new Page(joined.head(), List.of(), false));
-        soon().until(() -> node.connection.renewals() > 0);
+        eventually().until(() -> node.connection.renewals() > 0);
         node.connection.heal();
 
         member.awaitShard();
@@ -212,7 +213,7 @@ class ShardGroupTest extends ShardTestBase {
             member.node().shards.close();
         });
 
-        soon().until(() -> member.node().shards.status().isEmpty());
+        eventually().until(() -> member.node().shards.status().isEmpty());
         assertThat(member.stops()).containsExactly(StopReason.CLOSED);
         assertThatThrownBy(() -> member.node().shards.join("late", 1)).isInstanceOf(ServiceClosedException.class);
     }
@@ -226,7 +227,7 @@ class ShardGroupTest extends ShardTestBase {
         member.group().close();
 
         assertThat(shard.isValid()).isFalse();
-        soon().until(() -> member.stops().size() == 1);
+        eventually().until(() -> member.stops().size() == 1);
     }
 
     @Test
@@ -275,7 +276,7 @@ class ShardGroupTest extends ShardTestBase {
             }
             ShardGroup last = node.join(5, OPTIONS, NO_WORK).group();
             members.forEach(ShardGroup::close);
-            soon().until(() -> last.owned().size() == 5);
+            eventually().until(() -> last.owned().size() == 5);
             last.close();
         });
     }

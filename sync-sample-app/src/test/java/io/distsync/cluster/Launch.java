@@ -1,7 +1,7 @@
 package io.distsync.cluster;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.docs.Repository;
@@ -22,7 +22,7 @@ import org.springframework.util.FileSystemUtils;
 /** Runs {@link ClusterMain} for a test, in a directory of its own. */
 final class Launch implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofMinutes(4);
+    static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Pattern ADDRESS = Pattern.compile("Open http://127\\.0\\.0\\.1:(\\d+) ");
 
     private final Path log;
@@ -88,7 +88,8 @@ final class Launch implements AutoCloseable {
     }
 
     static void awaitThat(Callable<Boolean> condition) {
-        await().atMost(TIMEOUT)
+        eventually()
+                .atMost(START_TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(200))
                 .until(condition);

@@ -1,7 +1,7 @@
 package io.distsync.cluster;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Browser;
 import java.io.IOException;
@@ -33,7 +33,8 @@ final class Visitor {
     }
 
     void sees(String id, String regex) {
-        await().atMost(Launch.TIMEOUT)
+        eventually()
+                .atMost(Launch.START_TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> assertThat(browser.text(id)).as(id).matches("(?s)" + regex));
@@ -41,7 +42,8 @@ final class Visitor {
 
     /** Waits until exactly one of the nodes has the role {@code leader} or {@code job}, and returns that node. */
     String findsAmong(List<String> nodes, String role) {
-        return await().atMost(Launch.TIMEOUT)
+        return eventually()
+                .atMost(Launch.START_TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(200))
                 .until(

@@ -1,8 +1,9 @@
 package io.distsync.console;
 
 import static io.distsync.console.Operator.link;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -68,7 +69,6 @@ import org.springframework.core.ParameterizedTypeReference;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleBrowserTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MARKUP = "<img src=x> \"a\" 'b' /c//../d?e=f&g#h+%2F 报表";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -124,7 +124,7 @@ class ConsoleBrowserTest {
     @Test
     void sharedLinkLeadsToALockThatTheOperatorReleases() {
         try (LockGrant holder =
-                other.getBean(SyncLocks.class).tryLock(MARKUP, TIMEOUT).orElseThrow()) {
+                other.getBean(SyncLocks.class).tryLock(MARKUP, BOUND).orElseThrow()) {
             CompletableFuture<Optional<LockGrant>> waiter =
                     one.getBean(SyncLocks.class).tryLockAsync(MARKUP, Duration.ofHours(1));
             operator.signIn("olga", "?kind=locks");
@@ -141,8 +141,8 @@ class ConsoleBrowserTest {
             operator.confirm("<b>hangs</b>");
 
             operator.sees("#messages", "Applied.");
-            await().atMost(TIMEOUT).until(() -> !holder.isValid());
-            assertThat(waiter).succeedsWithin(TIMEOUT);
+            eventually().until(() -> !holder.isValid());
+            assertThat(waiter).succeedsWithin(BOUND);
             waiter.join().orElseThrow().close();
         }
         operator.open("?kind=audit");
@@ -153,13 +153,13 @@ class ConsoleBrowserTest {
     @Test
     void openConfirmationSurvivesUpdatesAndCannotReleaseTheNextHolder() {
         SyncLocks locks = other.getBean(SyncLocks.class);
-        try (LockGrant first = locks.tryLock("invoices", TIMEOUT).orElseThrow()) {
+        try (LockGrant first = locks.tryLock("invoices", BOUND).orElseThrow()) {
             operator.signIn("olga", link("locks", "invoices"));
             operator.sees("main", first.token().toString());
             operator.click("[data-action=release]");
             browser.press("first half");
         }
-        try (LockGrant next = locks.tryLock("invoices", TIMEOUT).orElseThrow()) {
+        try (LockGrant next = locks.tryLock("invoices", BOUND).orElseThrow()) {
             operator.sees("main", next.token().toString());
             browser.press(", second half");
             assertThat(operator.find("[name=reason]").getDomProperty("value")).isEqualTo("first half, second half");
@@ -193,7 +193,7 @@ class ConsoleBrowserTest {
 
         operator.sees("#messages", "Applied.");
         operator.sees("tbody", "<b>Bob</b>");
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() ->
                         accounts.get(key).orElseThrow().value().equals(new Account(Long.MAX_VALUE - 2, "<b>Bob</b>")));
     }
@@ -220,7 +220,7 @@ class ConsoleBrowserTest {
         operator.sees("#config-version", "Version 2");
         assertThat(config.read("default").values()).isEqualTo(Map.of("pool.size", "50", "pool.password", "hunter2"));
         assertThat(config.read("default").author()).isEqualTo("olga");
-        await().atMost(TIMEOUT).until(() -> "50".equals(other.getEnvironment().getProperty("pool.size")));
+        eventually().until(() -> "50".equals(other.getEnvironment().getProperty("pool.size")));
 
         operator.click("#messages button");
         operator.click("[aria-label='Roll back to version 1']");
@@ -344,7 +344,7 @@ class ConsoleBrowserTest {
                         .owner("web-2")
                         .build();
                 ShardGroup group = shards.join("tenants", SyncShards.MAX_SHARDS, new ShardListener() {})) {
-            await().atMost(TIMEOUT).until(() -> group.owned().size() == SyncShards.MAX_SHARDS);
+            eventually().until(() -> group.owned().size() == SyncShards.MAX_SHARDS);
             operator.signIn("olga", link("shards", "tenants"));
 
             operator.find(".lookup input").sendKeys("9999");
@@ -387,21 +387,21 @@ class ConsoleBrowserTest {
         };
         try (Permit permit = other.getBean(SyncSemaphores.class)
                         .semaphore("exports", 3)
-                        .tryAcquire(2, TIMEOUT)
+                        .tryAcquire(2, BOUND)
                         .orElseThrow();
                 Candidacy ignored = other.getBean(SyncElections.class).join("importer", listener)) {
-            LeaderTerm term = assertThat(firstTerm).succeedsWithin(TIMEOUT).actual();
+            LeaderTerm term = assertThat(firstTerm).succeedsWithin(BOUND).actual();
             operator.signIn("olga", link("semaphores", "exports"));
             operator.sees(".queue .holder", "2 permits");
             operator.looksAt("semaphore");
             operator.applies("release");
-            await().atMost(TIMEOUT).until(() -> !permit.isValid());
+            eventually().until(() -> !permit.isValid());
 
             operator.open(link("elections", "importer"));
             operator.sees(".queue .holder", "web-2");
             operator.looksAt("election");
             operator.applies("step-down");
-            await().atMost(TIMEOUT).until(() -> !term.isValid());
+            eventually().until(() -> !term.isValid());
         }
     }
 
@@ -424,7 +424,7 @@ class ConsoleBrowserTest {
         operator.looksAt("cache");
         operator.applies("clear");
 
-        await().atMost(TIMEOUT).until(() -> "new".equals(products.get("7", key -> "new")));
+        eventually().until(() -> "new".equals(products.get("7", key -> "new")));
     }
 
     @Test
@@ -467,7 +467,7 @@ class ConsoleBrowserTest {
         basic.confirm("before the upgrade");
 
         basic.sees("#messages", "The backup is complete.");
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
+        eventually().untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
         basic.sees("tbody", "shop");
         basic.looksAt("backup");
 

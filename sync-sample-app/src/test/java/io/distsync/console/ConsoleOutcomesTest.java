@@ -1,8 +1,8 @@
 package io.distsync.console;
 
 import static io.distsync.console.Operator.link;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncMap;
@@ -54,8 +54,6 @@ import org.springframework.core.ParameterizedTypeReference;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleOutcomesTest {
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private ConfigurableApplicationContext one;
@@ -112,7 +110,7 @@ class ConsoleOutcomesTest {
         assertThat(downloads).isEmptyDirectory();
 
         download(offset -> true, "The backup is complete.");
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
+        eventually().untilAsserted(() -> assertThat(downloads).isDirectoryContaining("glob:**.backup"));
         try (Stream<Path> files = Files.list(downloads)) {
             Path file = files.filter(each -> each.toString().endsWith(".backup"))
                     .findAny()
@@ -139,7 +137,7 @@ class ConsoleOutcomesTest {
                 .contains("not fully in effect", "commandLineArgs");
         assertThat(store("pool.texts.footer", "first\n second ", "first\n second "))
                 .startsWith("Applied.");
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() -> "first\n second "
                         .equals(other.getBean(ConsoleNode.Mailer.class)
                                 .texts
@@ -197,16 +195,16 @@ class ConsoleOutcomesTest {
             operator.sees("dialog", "would not keep [requests]");
             operator.looksAt("set");
             save("{\"requests\": 7}");
-            await().atMost(TIMEOUT).until(() -> view.get().requests() == 7);
+            eventually().until(() -> view.get().requests() == 7);
 
             operator.sees("#messages", "Applied.");
             operator.applies("delete");
-            await().atMost(TIMEOUT).until(() -> view.get().requests() == 10);
+            eventually().until(() -> view.get().requests() == 10);
             operator.find("[data-action=revert]");
             operator.looksAt("log");
             operator.click("#messages button");
             operator.applies("revert");
-            await().atMost(TIMEOUT).until(() -> view.get().requests() == 7);
+            eventually().until(() -> view.get().requests() == 7);
         }
     }
 

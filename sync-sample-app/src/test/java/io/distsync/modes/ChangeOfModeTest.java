@@ -4,8 +4,9 @@ import static io.distsync.modes.ShopApplication.backUp;
 import static io.distsync.modes.ShopApplication.port;
 import static io.distsync.modes.ShopApplication.restoring;
 import static io.distsync.modes.ShopApplication.start;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.cache.SyncCache;
@@ -42,8 +43,6 @@ import org.springframework.context.ApplicationContext;
 @ServerTest
 class ChangeOfModeTest {
 
-    private static final Duration WAIT = Duration.ofMinutes(1);
-
     @TempDir
     Path directory;
 
@@ -71,7 +70,7 @@ class ChangeOfModeTest {
                 Shop shop = new Shop(node.getBean(SyncService.class))) {
             shop.write();
             SyncJobs jobs = schedule(node);
-            await().atMost(WAIT).until(() -> jobs.history("report").size() == 1);
+            eventually().until(() -> jobs.history("report").size() == 1);
             jobs.pause("report");
             assertThat(handle(node, shop)).hasSize(26);
             assertThat(cache(node).get("tea", key -> "cached")).isEqualTo("cached");
@@ -79,7 +78,7 @@ class ChangeOfModeTest {
 
             Path file = backUp(port(node), directory.resolve(mode + ".backup"));
 
-            tokens.add(node.getBean(SyncLocks.class).withLock("later", WAIT, LockGrant::token));
+            tokens.add(node.getBean(SyncLocks.class).withLock("later", BOUND, LockGrant::token));
             return new Backup(file, tokens);
         }
     }
@@ -117,7 +116,7 @@ class ChangeOfModeTest {
                 EventHandlerOptions.fromBeginning(),
                 (event, token) -> amounts.add(event.data().amount()))) {
             handler.start(node.getBean(SyncElections.class));
-            assertThat(handler.whenProcessed(shop.events.position())).succeedsWithin(WAIT);
+            assertThat(handler.whenProcessed(shop.events.position())).succeedsWithin(BOUND);
         }
         return amounts;
     }
@@ -160,7 +159,7 @@ class ChangeOfModeTest {
                 Shop shop = new Shop(node.getBean(SyncService.class));
                 Transfers transfers = new Transfers(node.getBean(SyncService.class), shop)) {
             shop.project();
-            await().atMost(WAIT).until(() -> transfers.count() > 100);
+            eventually().until(() -> transfers.count() > 100);
             acknowledged = transfers.count();
             backUp(port(node), file);
             assertThat(transfers.count()).as("transfers during the backup").isGreaterThan(acknowledged);
@@ -169,7 +168,7 @@ class ChangeOfModeTest {
                 var node = start(store.arguments("a"), restoring(file));
                 Shop shop = new Shop(node.getBean(SyncService.class))) {
             Transfers.assertBalanced(node.getBean(SyncService.class), acknowledged);
-            assertThat(shop.project().whenProcessed(shop.events.position())).succeedsWithin(WAIT);
+            assertThat(shop.project().whenProcessed(shop.events.position())).succeedsWithin(BOUND);
             assertThat(shop.sums.get("till").orElseThrow())
                     .isEqualTo(shop.events.version("till"))
                     .isGreaterThanOrEqualTo(acknowledged);

@@ -1,7 +1,7 @@
 package io.distsync.modes;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.docs.Repository;
@@ -71,7 +71,8 @@ record Jvm(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitOutput(String text) {
-        await().atMost(PATIENCE)
+        eventually()
+                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .failFast(() -> assertThat(process.isAlive()).as(output()).isTrue())
                 .until(() -> output().contains(text));

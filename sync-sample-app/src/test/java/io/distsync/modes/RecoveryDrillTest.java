@@ -1,7 +1,7 @@
 package io.distsync.modes;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.DistributedSync;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +45,7 @@ import tools.jackson.databind.JsonNode;
 @FullBuildTest
 class RecoveryDrillTest {
 
-    private static final Duration WAIT = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
     private static final String RUNBOOK = "runbook-recovery.md";
     private static final String EXAMPLE_FILE = "distsync-20260301T020000Z.backup";
     private static final Topic<String> STATE =
@@ -98,7 +97,10 @@ class RecoveryDrillTest {
         a.shop().write();
         List<FencingToken> tokens = a.shop().hold();
         nodes.forEach(this::runBackgroundWork);
-        eventually().until(() -> a.jobs().history("report").size() == 1);
+        eventually()
+                .atMost(RECOVERY_TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> a.jobs().history("report").size() == 1);
         a.jobs().pause("report");
         return tokens;
     }
@@ -115,8 +117,8 @@ class RecoveryDrillTest {
                         EventHandlerOptions.fromBeginning(),
                         (event, token) -> handled.add(event.data().amount()))
                 .start(elections);
-        assertThat(projection.whenProcessed(events.position())).succeedsWithin(WAIT);
-        assertThat(handler.whenProcessed(events.position())).succeedsWithin(WAIT);
+        assertThat(projection.whenProcessed(events.position())).succeedsWithin(RECOVERY_TIMEOUT);
+        assertThat(handler.whenProcessed(events.position())).succeedsWithin(RECOVERY_TIMEOUT);
     }
 
     private static MapReadModel<Shop.Sold, Long> counts(Node node) {
@@ -149,11 +151,17 @@ class RecoveryDrillTest {
             a.context()
                     .getBean(SyncAdmin.class)
                     .perform(new Action("topics", "app_state", "delete", "", version, Map.of()), "olga", "");
-            eventually().until(() -> view.get().equals("initial"));
+            eventually()
+                    .atMost(RECOVERY_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> view.get().equals("initial"));
 
             act(a, steps.get(1), a.terminal().run(steps.get(0)).json());
 
-            eventually().until(() -> view.get().equals("precious"));
+            eventually()
+                    .atMost(RECOVERY_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> view.get().equals("precious"));
         }
         assertThat(a.terminal().get("syncadmin/losses").path("resources")).isEmpty();
     }
@@ -163,6 +171,8 @@ class RecoveryDrillTest {
 
         assertLossIsShown();
         eventually()
+                .atMost(RECOVERY_TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(
                                 nodes.get(0).terminal().get("syncadmin/topics").toString())
                         .as("the bookkeeping of the idle nodes")
@@ -171,7 +181,10 @@ class RecoveryDrillTest {
 
     private void assertLossIsShown() throws Exception {
         for (Node node : nodes) {
-            eventually().until(() -> node.lossMeter() == 1);
+            eventually()
+                    .atMost(RECOVERY_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> node.lossMeter() == 1);
             Terminal terminal = node.terminal();
             assertThat(terminal.run(backUp))
                     .returns(409, Terminal.Reply::status)
@@ -237,9 +250,5 @@ class RecoveryDrillTest {
             node.context().close();
         }
         nodes.clear();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(WAIT).pollInterval(Duration.ofMillis(500));
     }
 }

@@ -4,9 +4,9 @@ import static io.distsync.modes.ShopApplication.backUp;
 import static io.distsync.modes.ShopApplication.port;
 import static io.distsync.modes.ShopApplication.restoring;
 import static io.distsync.modes.ShopApplication.start;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -114,7 +114,7 @@ class RestoringNodesTest {
                 FaultProxy proxy = FaultProxy.to(store.port())) {
             proxy.loseRepliesTo("bulk-50", Integer.MAX_VALUE);
             try (Jvm victim = startEndlessRestore(store.arguments("a", proxy.port()))) {
-                await().atMost(Jvm.PATIENCE).until(() -> proxy.faults() > 0);
+                eventually().atMost(Jvm.PATIENCE).until(() -> proxy.faults() > 0);
                 assertThat(victim.output()).contains("writing the store").doesNotContain("waiting until the leases");
             }
             proxy.loseReplies(0);

@@ -1,8 +1,9 @@
 package io.distsync.modes;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.CasResult;
 import io.distsync.SyncMap;
@@ -57,7 +58,6 @@ final class Shop implements AutoCloseable {
 
     private static final Topic<Long> LEDGER = Topic.of("ledger", Long.class).withInitial(() -> 0L);
     private static final Topic<Note> NOTES = Topic.of("notes", Note.class);
-    private static final Duration WAIT = Duration.ofSeconds(30);
     private static final int SALES = 25;
     private static final int SNAPSHOT_INTERVAL = 10;
 
@@ -118,8 +118,8 @@ final class Shop implements AutoCloseable {
         config.write(ConfigChange.of("default", 1).set("shop.banner", "open"));
 
         SyncLocks locks = own(SyncLocks.using(service));
-        note("stale", locks.withLock("ledger", WAIT, LockGrant::token).version());
-        FencingToken token = locks.withLock("ledger", WAIT, LockGrant::token);
+        note("stale", locks.withLock("ledger", BOUND, LockGrant::token).version());
+        FencingToken token = locks.withLock("ledger", BOUND, LockGrant::token);
         service.fencedUpdate(LEDGER, "writer", token.version(), total -> total + 5);
 
         IntStream.range(0, SALES).forEach(i -> tills.handle("till", 1L));
@@ -146,7 +146,7 @@ final class Shop implements AutoCloseable {
                 own(SyncLocks.using(service)).tryLock("ledger", Duration.ZERO).orElseThrow();
         Candidacy candidacy = elections.join("manager", new Idle());
         ShardGroup group = own(SyncShards.using(service)).join("aisles", 1);
-        await().atMost(WAIT).until(() -> candidacy.isLeader() && !group.owned().isEmpty());
+        eventually().until(() -> candidacy.isLeader() && !group.owned().isEmpty());
         return List.of(
                 grant.token(),
                 candidacy.term().orElseThrow().token(),
@@ -173,7 +173,7 @@ final class Shop implements AutoCloseable {
         Version stale = noted("stale");
         assertThatThrownBy(() -> service.fencedUpdate(LEDGER, "writer", stale, total -> 0L))
                 .isInstanceOf(StaleTokenException.class);
-        FencingToken token = own(SyncLocks.using(service)).withLock("ledger", WAIT, LockGrant::token);
+        FencingToken token = own(SyncLocks.using(service)).withLock("ledger", BOUND, LockGrant::token);
         assertThat(service.fencedUpdate(LEDGER, "writer", token.version(), total -> total + 1)
                         .value())
                 .isEqualTo(6);
@@ -191,7 +191,7 @@ final class Shop implements AutoCloseable {
         assertThat(replayed).as("events after the snapshot").hasValueLessThan(SNAPSHOT_INTERVAL);
         tills.handle("till", 1_000L);
         try (Projection projection = project()) {
-            assertThat(projection.whenProcessed(events.position())).succeedsWithin(WAIT);
+            assertThat(projection.whenProcessed(events.position())).succeedsWithin(BOUND);
         }
         assertThat(sums.get("till")).contains(SALES + 1_100L);
         assertThat(projected).as("events after the checkpoint").hasValue(2);

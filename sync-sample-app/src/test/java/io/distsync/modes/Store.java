@@ -1,5 +1,7 @@
 package io.distsync.modes;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.postgres.PostgresServer;
@@ -8,11 +10,9 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 
 /** An empty store of one mode, with the arguments that connect a node to it. */
 final class Store implements AutoCloseable {
@@ -59,8 +59,7 @@ final class Store implements AutoCloseable {
                         database,
                         "SELECT string_agg(tablename, ',') FROM pg_tables WHERE starts_with(tablename, 'sync_')");
                 // The command can lose a deadlock with a node.
-                Awaitility.await()
-                        .atMost(Duration.ofMinutes(1))
+                eventually()
                         .ignoreExceptions()
                         .untilAsserted(
                                 () -> server.execute(database, "TRUNCATE " + tables + "; SELECT sync_initialize()"));

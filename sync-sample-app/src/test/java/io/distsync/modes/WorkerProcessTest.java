@@ -1,7 +1,7 @@
 package io.distsync.modes;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @FullBuildTest
 @DisabledOnOs(OS.WINDOWS)
 class WorkerProcessTest {
+
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private static final int TERMINATED = 143;
     private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -197,7 +199,7 @@ class WorkerProcessTest {
         }
 
         void awaitEndOfMain() {
-            await().atMost(Duration.ofMinutes(3)).until(() -> !process.isAlive() || output().contains("main returns"));
+            eventually().atMost(START_TIMEOUT).until(() -> !process.isAlive() || output().contains("main returns"));
         }
 
         void awaitAliveAfterMain() throws Exception {

@@ -1,5 +1,6 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.File;
@@ -37,7 +38,6 @@ import org.springframework.util.FileSystemUtils;
 public final class Browser implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Browser.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> BROWSERS = List.of("chromium", "chromium-browser", "google-chrome");
     private static final List<String> DRIVERS = List.of("chromedriver");
 
@@ -131,7 +131,7 @@ public final class Browser implements AutoCloseable {
     }
 
     public <T> T await(ExpectedCondition<T> condition) {
-        return new WebDriverWait(driver, TIMEOUT, Duration.ofMillis(50)).until(condition);
+        return new WebDriverWait(driver, BOUND, Duration.ofMillis(50)).until(condition);
     }
 
     public List<WebElement> all(String selector) {

@@ -1,11 +1,10 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,8 +20,6 @@ import tools.jackson.databind.JsonNode;
 @ServerTest
 class ClusterApiTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @LocalServerPort
     private int port;
 
@@ -31,7 +28,7 @@ class ClusterApiTest {
     @BeforeEach
     void awaitLeader() {
         api = new Api(port);
-        await().atMost(TIMEOUT).until(() -> !leaderSince().isEmpty());
+        eventually().until(() -> !leaderSince().isEmpty());
     }
 
     @Test
@@ -56,7 +53,7 @@ class ClusterApiTest {
 
         assertThat(api.post("/api/nodes/resign").status()).isEqualTo(202);
 
-        await().atMost(TIMEOUT).until(this::leaderSince, since -> !since.isEmpty() && !since.equals(before));
+        eventually().until(this::leaderSince, since -> !since.isEmpty() && !since.equals(before));
     }
 
     @Test
@@ -64,20 +61,20 @@ class ClusterApiTest {
         assertThat(api.post("/api/lock/hold?seconds=1").status()).isEqualTo(202);
         assertProblem(api.post("/api/lock/hold?seconds=1"), 409);
 
-        await().atMost(TIMEOUT).until(() -> lock("state").equals("RELEASED"));
+        eventually().until(() -> lock("state").equals("RELEASED"));
         assertThat(lock("token")).isEmpty();
     }
 
     @Test
     void guardedWriteWaitsForTheDemoLock() {
         api.post("/api/lock/hold?seconds=2");
-        await().atMost(TIMEOUT).until(() -> lock("state").equals("HELD"));
+        eventually().until(() -> lock("state").equals("HELD"));
         Instant heldUntil = Instant.parse(lock("at"));
 
         assertThat(write("").status()).isEqualTo(200);
 
         assertThat(Instant.now()).isAfterOrEqualTo(heldUntil);
-        await().atMost(TIMEOUT).until(() -> lock("state").equals("RELEASED"));
+        eventually().until(() -> lock("state").equals("RELEASED"));
     }
 
     @ParameterizedTest

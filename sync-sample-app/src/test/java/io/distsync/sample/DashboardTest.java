@@ -1,7 +1,8 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncJob;
@@ -15,7 +16,6 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,8 +40,6 @@ class DashboardTest {
     /** Observation timers need no panel: they duplicate other meters and exist only with a tracer. */
     private static final Pattern OBSERVATION_TIMER =
             Pattern.compile("sync_(update|commit|listener|job)(_active)?_seconds(_max)?");
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The labels that Prometheus adds to every scraped sample. */
     private static final Set<String> TARGET_LABELS = Set.of("instance");
@@ -114,10 +112,10 @@ class DashboardTest {
                 api.post("/api/guarded/write");
                 context.getBean(SyncSemaphores.class)
                         .semaphore("exports", 2)
-                        .tryAcquire(TIMEOUT)
+                        .tryAcquire(BOUND)
                         .orElseThrow()
                         .close();
-                await().atMost(TIMEOUT)
+                eventually()
                         .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader_changes_total{"));
                 String text = api.get("/actuator/prometheus").text() + raftMetrics + jdbcMetrics;
                 families = FAMILY.matcher(text)

@@ -1,5 +1,7 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,8 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads an event stream in the background, as a browser would. */
 final class EventClient implements AutoCloseable {
-
-    private static final long TIMEOUT_SECONDS = 30;
 
     private final HttpResponse<InputStream> response;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -69,9 +69,9 @@ final class EventClient implements AutoCloseable {
     }
 
     private static Event next(BlockingQueue<Event> queue) throws InterruptedException {
-        Event event = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        Event event = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
         if (event == null) {
-            throw new AssertionError("no event within " + TIMEOUT_SECONDS + " s");
+            throw new AssertionError("no event within " + BOUND.toSeconds() + " s");
         }
         return event;
     }
@@ -82,7 +82,7 @@ final class EventClient implements AutoCloseable {
 
     /** Waits for the server to end the stream. Returns {@code false} on timeout. */
     boolean awaitEnd() throws InterruptedException {
-        return ended.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return ended.await(BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 
     void disconnect() throws IOException {

@@ -1,7 +1,8 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.EventClient.Event;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -13,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,8 +36,6 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @ServerTest
 @FullBuildTest
 class EventStreamTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @LocalServerPort
     private int port;
@@ -154,7 +152,7 @@ class EventStreamTest {
     @Test
     void idleStreamsCarryHeartbeats() throws Exception {
         try (EventClient client = api.events()) {
-            await().atMost(TIMEOUT).until(() -> client.comments() >= 3);
+            eventually().until(() -> client.comments() >= 3);
         }
     }
 
@@ -223,7 +221,7 @@ class EventStreamTest {
 
     /** Reads up to the last version or the end of the stream, and asserts that a reset announces every gap. */
     private static void assertGapsAreAnnounced(Socket slow, long last) throws IOException {
-        slow.setSoTimeout((int) TIMEOUT.toMillis());
+        slow.setSoTimeout((int) BOUND.toMillis());
         BufferedReader lines = new BufferedReader(new InputStreamReader(slow.getInputStream(), StandardCharsets.UTF_8));
         Event event = Event.NONE;
         long version = -1;
@@ -269,7 +267,7 @@ class EventStreamTest {
     }
 
     private void awaitOpenStreams(int count) {
-        await().atMost(TIMEOUT).until(() -> openStreams() == count);
+        eventually().until(() -> openStreams() == count);
     }
 
     private double openStreams() {

@@ -1,7 +1,7 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.EventClient.Event;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
@@ -10,7 +10,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,8 +23,6 @@ import tools.jackson.databind.JsonNode;
 @ServerTest
 @FullBuildTest
 class KafkaModeTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void changesReachTheOtherNodeDuringAKafkaOutage() throws Exception {
@@ -58,10 +55,9 @@ class KafkaModeTest {
             kafka.start();
             awaitHealth(one, "UP");
             awaitHealth(other, "UP");
-            await().atMost(TIMEOUT)
-                    .until(() -> sync(one).at("/details/broadcast/pending").asLong() == 0);
+            eventually().until(() -> sync(one).at("/details/broadcast/pending").asLong() == 0);
             assertThat(apiOf(other).post("/api/state/increment").counter()).isEqualTo(12);
-            await().atMost(TIMEOUT).until(() -> apiOf(one).get("/api/state").counter() == 12);
+            eventually().until(() -> apiOf(one).get("/api/state").counter() == 12);
             assertThat(apiOf(one).get("/actuator/prometheus").text())
                     .contains("\nsync_broadcast_pending_commits{")
                     .contains("\nsync_broadcast_unreachable_seconds{");
@@ -74,7 +70,7 @@ class KafkaModeTest {
                 KafkaBroker kafka = EmbeddedKafka.launch();
                 ConfigurableApplicationContext one = start(redis, kafka, "one");
                 ConfigurableApplicationContext other = start(redis, kafka, "other")) {
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(
                                     apiOf(other).get("/api/nodes").json().at("/nodes"))
                             .hasSize(2)
@@ -114,8 +110,7 @@ class KafkaModeTest {
     }
 
     private static void awaitHealth(ConfigurableApplicationContext context, String status) {
-        await().atMost(TIMEOUT)
-                .until(() -> sync(context).at("/status").asString().equals(status));
+        eventually().until(() -> sync(context).at("/status").asString().equals(status));
     }
 
     private static JsonNode sync(ConfigurableApplicationContext context) {

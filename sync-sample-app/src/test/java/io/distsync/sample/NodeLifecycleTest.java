@@ -1,7 +1,7 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doReturn;
@@ -64,8 +64,7 @@ class NodeLifecycleTest {
                 ServiceInstance.of("sample", "localhost", 8080).withId("tester"), RegistrationOptions.defaults());
         pendingRegistration.complete(late);
 
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(late.instance().status()).isEqualTo(InstanceStatus.DRAINING));
+        eventually().untilAsserted(() -> assertThat(late.instance().status()).isEqualTo(InstanceStatus.DRAINING));
         verify(elections, never()).join(any(), any());
     }
 

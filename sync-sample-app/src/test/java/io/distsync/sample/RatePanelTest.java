@@ -1,10 +1,9 @@
 package io.distsync.sample;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RatePanelTest extends AbstractPanelTest {
@@ -25,8 +24,7 @@ class RatePanelTest extends AbstractPanelTest {
                 service.send(AppState.class, new AppState(2, ""));
                 service.send(AppState.class, new AppState(3, ""));
 
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> rate.counts().stream().reduce(0L, Long::sum) == 2);
+                eventually().until(() -> rate.counts().stream().reduce(0L, Long::sum) == 2);
             }
         }
     }

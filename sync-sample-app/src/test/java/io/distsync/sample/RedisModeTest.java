@@ -1,7 +1,7 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Response;
 import io.distsync.sample.EventClient.Event;
@@ -9,7 +9,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,8 +20,6 @@ import tools.jackson.databind.JsonNode;
 @ServerTest
 @FullBuildTest
 class RedisModeTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void changesReachTheOtherNodeAfterARedisRestart() throws Exception {
@@ -47,7 +44,7 @@ class RedisModeTest {
             assertThat(awaitCounter(stream, 11)).isEqualTo(11);
             awaitHealth(other, "UP");
             assertThat(apiOf(other).post("/api/state/increment").counter()).isEqualTo(12);
-            await().atMost(TIMEOUT).until(() -> apiOf(one).get("/api/state").counter() == 12);
+            eventually().until(() -> apiOf(one).get("/api/state").counter() == 12);
         }
     }
 
@@ -85,7 +82,7 @@ class RedisModeTest {
 
                 one.getBean(NodeLifecycle.class).stop();
                 awaitLeader(other, "other");
-                await().atMost(TIMEOUT)
+                eventually()
                         .until(() -> node(other, "one")
                                 .map(node -> node.at("/status").asString())
                                 .equals(Optional.of("DRAINING")));
@@ -146,14 +143,14 @@ class RedisModeTest {
     }
 
     private static void awaitNodes(ConfigurableApplicationContext context, String... names) {
-        await().atMost(TIMEOUT)
+        eventually()
                 .untilAsserted(() -> assertThat(nodes(context))
                         .extracting(node -> node.at("/name").asString())
                         .containsExactly(names));
     }
 
     private static void awaitLeader(ConfigurableApplicationContext context, String name) {
-        await().atMost(TIMEOUT)
+        eventually()
                 .untilAsserted(() -> assertThat(nodes(context))
                         .filteredOn(RedisModeTest::leads)
                         .extracting(node -> node.at("/name").asString())
@@ -161,7 +158,7 @@ class RedisModeTest {
     }
 
     private static void awaitLock(ConfigurableApplicationContext context, String name, String state) {
-        await().atMost(TIMEOUT).until(() -> lock(context, name, "state").equals(state));
+        eventually().until(() -> lock(context, name, "state").equals(state));
     }
 
     private static String lock(ConfigurableApplicationContext context, String name, String field) {
@@ -194,7 +191,7 @@ class RedisModeTest {
     }
 
     private static void awaitHealth(ConfigurableApplicationContext context, String status) {
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() -> apiOf(context)
                         .get("/actuator/health")
                         .json()

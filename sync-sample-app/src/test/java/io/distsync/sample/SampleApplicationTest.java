@@ -1,8 +1,8 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -42,7 +42,7 @@ class SampleApplicationTest {
     @Test
     void nodeNameIsLimitedTo1024Characters(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start("--sample.node=" + "n".repeat(1_024))) {
-            await().atMost(Duration.ofSeconds(20))
+            eventually()
                     .until(() ->
                             apiOf(context).get("/api/nodes").json().at("/nodes").size() == 1);
         }

@@ -1,7 +1,8 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
@@ -140,7 +141,7 @@ class StateApiTest {
             start.countDown();
             List<Long> versions = new ArrayList<>();
             for (Future<List<Long>> client : running) {
-                versions.addAll(client.get(60, TimeUnit.SECONDS));
+                versions.addAll(client.get(BOUND.toSeconds(), TimeUnit.SECONDS));
             }
             assertThat(versions).hasSize(400).doesNotHaveDuplicates();
         } finally {
@@ -172,7 +173,7 @@ class StateApiTest {
         long first = api.post("/api/state/increment").version();
         long second = api.delete("/api/state").json().at("/state/version").asLong();
 
-        await().untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             JsonNode changes = api.get("/api/changes").json();
             assertThat(changes.at("/0/state/version").asLong()).isEqualTo(second);
             assertThat(changes.at("/0/state/present").asBoolean()).isFalse();

@@ -1,14 +1,13 @@
 package io.distsync.sample;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,8 +28,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 @FullBuildTest
 class TracingTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     /** Spring Boot ignores {@code logging.config} if the cached context of another test has initialized logging. */
     @BeforeEach
     void resetLogging() {
@@ -44,7 +41,7 @@ class TracingTest {
                         start("--sync.mode=redis", "--spring.data.redis.port=" + redis.port());
                 ConfigurableApplicationContext other =
                         start("--sync.mode=redis", "--spring.data.redis.port=" + redis.port())) {
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> apiOf(other).get("/actuator/health").status() == 200
                             && apiOf(other)
                                     .get("/api/state")
@@ -56,7 +53,7 @@ class TracingTest {
                     .call("POST", "/api/state/increment", null, RequestIdFilter.HEADER, "order-4711", "Accept", "*/*");
 
             assertThat(response.header(RequestIdFilter.HEADER)).isEqualTo("order-4711");
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(lines(output, "Counter at version ")).hasSize(2));
             String updater = lines(output, "Adding 1 to the counter").get(0);

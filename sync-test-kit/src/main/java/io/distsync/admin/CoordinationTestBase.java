@@ -40,7 +40,7 @@ abstract class CoordinationTestBase extends RecipeConformance {
                 SyncShards.builder(service()).owner(name()).time(time()).build();
 
         Node(RecipeNodes nodes) {
-            super(nodes, settings -> settings.timeout(BOUND));
+            super(nodes, settings -> settings.timeout(CALL_TIMEOUT));
         }
 
         @Override

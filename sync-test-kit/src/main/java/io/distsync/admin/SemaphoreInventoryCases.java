@@ -1,5 +1,7 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -7,7 +9,6 @@ import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphore;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** The cases for the kind {@code semaphores}. */
 abstract class SemaphoreInventoryCases extends CoordinationTestBase {
-
-    private static final Duration WAIT = Duration.ofMinutes(1);
 
     @Override
     ResourceKind kindOf(Node node) {
@@ -31,13 +30,13 @@ abstract class SemaphoreInventoryCases extends CoordinationTestBase {
     @DisplayName("O14: a release frees the permits of one holder, and a small request does not overtake a large one")
     void release() {
         SyncSemaphore semaphore = new Node(nodes).semaphores.semaphore(name, 4);
-        try (Permit stuck = semaphore.tryAcquire(2, WAIT).orElseThrow();
-                Permit other = semaphore.tryAcquire(1, WAIT).orElseThrow()) {
+        try (Permit stuck = semaphore.tryAcquire(2, BOUND).orElseThrow();
+                Permit other = semaphore.tryAcquire(1, BOUND).orElseThrow()) {
             CompletableFuture<LossReason> lost = new CompletableFuture<>();
             stuck.onLost(lost::complete);
-            var large = semaphore.tryAcquireAsync(3, WAIT);
+            var large = semaphore.tryAcquireAsync(3, BOUND);
             awaitWaiters(1);
-            var waiting = semaphore.tryAcquireAsync(1, WAIT);
+            var waiting = semaphore.tryAcquireAsync(1, BOUND);
             awaitWaiters(2);
             assertThat(column("holders", "permits")).containsExactly(2, 1);
             assertThat(column("waiters", "permits")).containsExactly(3, 1);
@@ -67,9 +66,9 @@ abstract class SemaphoreInventoryCases extends CoordinationTestBase {
     @DisplayName("O10: holders stay holders after the semaphore has shrunk")
     void shrunk() {
         SyncSemaphore semaphore = new Node(nodes).semaphores.semaphore(name, 2);
-        try (Permit first = semaphore.tryAcquire(WAIT).orElseThrow();
-                Permit second = semaphore.tryAcquire(WAIT).orElseThrow()) {
-            var waiting = semaphore.tryAcquireAsync(2, WAIT);
+        try (Permit first = semaphore.tryAcquire(BOUND).orElseThrow();
+                Permit second = semaphore.tryAcquire(BOUND).orElseThrow()) {
+            var waiting = semaphore.tryAcquireAsync(2, BOUND);
             awaitWaiters(1);
 
             operator.semaphores.semaphore(name, 2).resize(1);

@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.ServiceFixture.Capability;

@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
-import java.time.Duration;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -9,14 +10,12 @@ import java.util.concurrent.TimeoutException;
 /** Waits for the replies of a backend. */
 public final class Answers {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private Answers() {}
 
     /** Returns the result of the stage, or rethrows its failure. */
     public static <R> R answer(CompletionStage<R> stage) {
         try {
-            return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return stage.toCompletableFuture().get(BOUND.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
@@ -26,7 +25,7 @@ public final class Answers {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
         } catch (TimeoutException e) {
-            throw new AssertionError("no reply within " + TIMEOUT, e);
+            throw new AssertionError("no reply within " + BOUND, e);
         }
     }
 }

@@ -4,6 +4,7 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.backend.Capability.CONNECTION;
 import static io.distsync.backend.Capability.SECOND_CLIENT;
 import static io.distsync.backend.Capability.SILENCE;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -88,10 +88,8 @@ abstract class ClockCases {
     }
 
     private static Optional<Instant> readWithRetries(SyncBackend client) {
-        return Awaitility.await()
-                .atMost(StoreUnderTest.TIMEOUT)
+        return eventually()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
                 .ignoreExceptionsInstanceOf(BackendUnavailableException.class)
                 .until(() -> answer(client.readClock()), reading -> true);
     }

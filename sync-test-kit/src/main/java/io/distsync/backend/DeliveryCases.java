@@ -3,6 +3,7 @@ package io.distsync.backend;
 import static io.distsync.backend.Capability.SECOND_CLIENT;
 import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.put;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.RecordingSubscriber.Changes;
@@ -132,7 +133,7 @@ abstract class DeliveryCases {
         });
 
         try (Workers writer = Workers.start(1, worker -> topic.put("a", "1"))) {
-            assertThat(awaitAtMost(entered, StoreUnderTest.TIMEOUT)).isTrue();
+            assertThat(awaitAtMost(entered, BOUND)).isTrue();
             subscriber.close();
             release.countDown();
             writer.join();

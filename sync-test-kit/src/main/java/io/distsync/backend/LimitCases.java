@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
 import static io.distsync.backend.TopicUnderTest.put;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -239,7 +239,7 @@ abstract class LimitCases {
 
         assertThat(info.name()).isNotBlank();
         assertThat(info.maxPayloadBytes()).isPositive();
-        Awaitility.await()
+        eventually()
                 .untilAsserted(
                         () -> // the client may still be connecting
                         assertThat(store.client().info().unreachableSince()).isNull());

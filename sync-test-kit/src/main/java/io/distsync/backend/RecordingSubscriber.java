@@ -1,5 +1,6 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.version.Version;
@@ -300,7 +301,7 @@ final class RecordingSubscriber implements ChangeListener, AutoCloseable {
 
     /** Waits until the condition holds. Evaluates the condition after each event, under the lock of this subscriber. */
     synchronized RecordingSubscriber await(String description, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + StoreUnderTest.TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + BOUND.toNanos();
         while (!condition.getAsBoolean()) {
             long left = deadline - System.nanoTime();
             assertThat(left)

@@ -1,5 +1,7 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import io.distsync.NothingLeftBehind;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
@@ -11,12 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import org.awaitility.Awaitility;
 
 /** The resources of one test case: the store, its clients, the topics in use and the open subscriptions. */
 final class StoreUnderTest {
-
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final BackendFixture fixture;
     private final NothingLeftBehind watch;
@@ -135,10 +134,8 @@ final class StoreUnderTest {
 
     /** Retries a commit until the store replies. */
     static CommitResult commitWithRetries(SyncBackend client, Commit commit) {
-        return Awaitility.await()
-                .atMost(TIMEOUT)
+        return eventually()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
                 .ignoreExceptionsMatching(failure ->
                         failure instanceof OutcomeUnknownException || failure instanceof BackendUnavailableException)
                 .until(() -> Answers.answer(client.commit(commit)), result -> true);

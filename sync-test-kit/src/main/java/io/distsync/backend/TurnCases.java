@@ -1,8 +1,8 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.version.Version;
@@ -117,8 +117,7 @@ abstract class TurnCases {
     /** Runs the scenario with two nodes. A run in which a place may have expired proves nothing, and is repeated. */
     private static void beforeAnyExpiry(StoreUnderTest store, BiConsumer<TopicUnderTest, TopicUnderTest> scenario) {
         SyncBackend second = store.open();
-        await("a run within the lifetime of a place")
-                .atMost(StoreUnderTest.TIMEOUT)
+        eventually("a run within the lifetime of a place")
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .until(() -> {
@@ -139,13 +138,10 @@ abstract class TurnCases {
     /** Returns a waiter for the single state, once the store reports the second key of its place. */
     private static Waiter queued(TopicUnderTest topic, String ownKey) {
         Waiter waiter = new Waiter(topic, "", ownKey);
-        await().atMost(StoreUnderTest.TIMEOUT)
-                .pollInterval(Duration.ofMillis(1))
-                .pollInSameThread()
-                .until(() -> {
-                    topic.conflict(List.of(Check.exists(ownKey)));
-                    return isContended(topic, ownKey) || waiter.turn.isDone();
-                });
+        eventually().pollInterval(Duration.ofMillis(1)).pollInSameThread().until(() -> {
+            topic.conflict(List.of(Check.exists(ownKey)));
+            return isContended(topic, ownKey) || waiter.turn.isDone();
+        });
         return waiter;
     }
 

@@ -1,5 +1,7 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
@@ -32,7 +34,7 @@ final class Workers implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             int worker = i;
             FutureTask<Void> future = new FutureTask<>(() -> {
-                together.await(StoreUnderTest.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                together.await(BOUND.toMillis(), TimeUnit.MILLISECONDS);
                 task.run(worker);
                 return null;
             });
@@ -63,7 +65,7 @@ final class Workers implements AutoCloseable {
     void join() {
         for (FutureTask<Void> task : tasks) {
             try {
-                task.get(2 * StoreUnderTest.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                task.get(BOUND.toMillis(), TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("interrupted", e);

@@ -6,6 +6,8 @@ import static io.distsync.backup.DirectStore.PLAIN;
 import static io.distsync.backup.DirectStore.key;
 import static io.distsync.backup.DirectStore.leased;
 import static io.distsync.backup.DirectStore.put;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -60,8 +62,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -81,7 +81,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 public abstract class BackupConformance {
 
-    private static final Duration BOUND = Duration.ofSeconds(40);
     private static final RestoreOptions WITHOUT_WAIT = RestoreOptions.defaults().withLeaseWait(Duration.ZERO);
 
     /** Fills more than one frame of a file. */
@@ -146,10 +145,6 @@ public abstract class BackupConformance {
     private void move(Stores stores) throws IOException {
         SyncBackups.of(stores.source()).backUp(file);
         assertThat(SyncBackups.of(stores.target()).restore(file, WITHOUT_WAIT)).isEqualTo(RestoreOutcome.IMPORTED);
-    }
-
-    private static ConditionFactory eventually() {
-        return Awaitility.await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.distsync.backup;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -180,6 +181,8 @@ final class DirectStore {
     }
 
     private static <T> T join(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(50, TimeUnit.SECONDS).join();
+        return stage.toCompletableFuture()
+                .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -66,7 +67,7 @@ final class CacheNodes implements AutoCloseable {
 
         final SyncBackend backend = fixture.connect();
         final SyncService service = fixture.configure(SyncService.builder(backend))
-                .timeout(CacheTestCase.BOUND)
+                .timeout(CacheTestCase.CALL_TIMEOUT)
                 .build();
         final SyncCaches caches;
         final SyncCache<Object, String> cache;
@@ -105,14 +106,13 @@ final class CacheNodes implements AutoCloseable {
         }
 
         void awaitMode(CacheMode mode) {
-            CacheTestCase.eventually()
-                    .untilAsserted(() -> assertThat(cache.mode()).isEqualTo(mode));
+            eventually().untilAsserted(() -> assertThat(cache.mode()).isEqualTo(mode));
         }
 
         /** The mode changes with the first stripe, but a test may use any key. */
         private void awaitAllStripes(CacheStore.State state) {
             MemoryLevel<?> memory = ((CopyingCache<?, ?>) cache).delegate().levels().memory;
-            CacheTestCase.eventually()
+            eventually()
                     .until(() -> IntStream.range(0, memory.context.store().stripes())
                             .allMatch(stripe -> memory.state(stripe) == state));
         }

@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.cache.CacheLookup.Miss;
@@ -13,14 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
 /** The base of the cases of {@link CacheConformance}: nodes, and a database whose rows start as "old". */
 abstract class CacheTestCase {
 
-    static final Duration BOUND = Duration.ofSeconds(30);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     static final Duration LONG = Duration.ofHours(1);
     static final Duration SHORT = Duration.ofMillis(30);
     static final String KEY = "key";
@@ -87,10 +86,6 @@ abstract class CacheTestCase {
 
     static String failingLoader(Object key) {
         throw new IllegalStateException("the database is down");
-    }
-
-    static ConditionFactory eventually() {
-        return Awaitility.await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2));
     }
 
     /** A load of the key that has begun, and that the test finishes. */

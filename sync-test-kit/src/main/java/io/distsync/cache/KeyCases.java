@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.CacheStore;

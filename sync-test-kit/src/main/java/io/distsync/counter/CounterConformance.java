@@ -1,9 +1,10 @@
 package io.distsync.counter;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
@@ -176,7 +177,7 @@ public abstract class CounterConformance extends RecipeConformance {
         }
         for (String name : NAMES) {
             LeasedCounter counter = b.leased(name);
-            await().atMost(BOUND).until(() -> counter.total() == 1_000 + name.length());
+            eventually().until(() -> counter.total() == 1_000 + name.length());
         }
         assertThatIllegalArgumentException().isThrownBy(() -> a.counter(""));
         assertThatIllegalArgumentException().isThrownBy(() -> a.leased(""));
@@ -311,18 +312,12 @@ public abstract class CounterConformance extends RecipeConformance {
         eventually().until(() -> b.total("x") == 5);
         a.cut();
         a.leased().add("x", -5);
-        await().during(Duration.ofMillis(300))
-                .atMost(BOUND)
-                .until(() -> a.leased().total("x") == 0);
+        eventually().during(Duration.ofMillis(300)).until(() -> a.leased().total("x") == 0);
         a.leased().add("x", 5);
-        await().during(Duration.ofMillis(300))
-                .atMost(BOUND)
-                .until(() -> a.leased().total("x") == 5);
+        eventually().during(Duration.ofMillis(300)).until(() -> a.leased().total("x") == 5);
         a.heal();
         eventually().until(() -> b.total("x") == 5);
-        await().during(lease.plusMillis(300))
-                .atMost(BOUND)
-                .until(() -> a.stored().equals(List.of(5L)));
+        eventually().during(lease.plusMillis(300)).until(() -> a.stored().equals(List.of(5L)));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -210,14 +212,14 @@ public abstract class ElectionConformance extends RecipeConformance {
         @Override
         public void elected(LeaderTerm term) throws Exception {
             begun.complete(term);
-            boolean unused = endOfElected.await(30, TimeUnit.SECONDS);
+            boolean unused = endOfElected.await(BOUND.toSeconds(), TimeUnit.SECONDS);
             super.elected(term);
         }
 
         @Override
         public void revoked(LeaderTerm term, RevocationReason reason) throws Exception {
             inRevoked.countDown();
-            boolean unused = endOfRevoked.await(30, TimeUnit.SECONDS);
+            boolean unused = endOfRevoked.await(BOUND.toSeconds(), TimeUnit.SECONDS);
             super.revoked(term, reason);
         }
     }
@@ -228,7 +230,7 @@ public abstract class ElectionConformance extends RecipeConformance {
         Node a = new Node(nodes);
         BlockingListener slow = new BlockingListener();
         Participant participant = join(a, options(), slow);
-        LeaderTerm term = slow.begun.get(20, TimeUnit.SECONDS);
+        LeaderTerm term = slow.begun.get(BOUND.toSeconds(), TimeUnit.SECONDS);
         assertThat(term.isValid()).isTrue();
         List<RevocationReason> lost = new CopyOnWriteArrayList<>();
         term.onLost(lost::add);
@@ -259,7 +261,7 @@ public abstract class ElectionConformance extends RecipeConformance {
         slow.term(1);
         Participant second = join(b, options());
         first.resign();
-        assertThat(slow.inRevoked.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(slow.inRevoked.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(leader(b)).as("the entry of the resigning leader").isPresent();
         assertNeverLed(second);
         slow.endOfRevoked.countDown();
@@ -280,7 +282,7 @@ public abstract class ElectionConformance extends RecipeConformance {
         slow.term(1);
         Participant second = join(b, options());
         first.resign();
-        assertThat(slow.inRevoked.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(slow.inRevoked.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         nodes.advance(LEASE);
         assertLeads(second, 1);
         assertThat(slow.terms()).hasSize(1);
@@ -702,7 +704,7 @@ public abstract class ElectionConformance extends RecipeConformance {
             throw new IllegalStateException("thrown by the check");
         }
         try {
-            return mode == 0 || end.await(30, TimeUnit.SECONDS);
+            return mode == 0 || end.await(BOUND.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -1,17 +1,14 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Records terms and revocations, and checks that the calls come in pairs and never overlap. */
 class RecordingListener implements LeadershipListener {
-
-    static final Duration BOUND = Duration.ofSeconds(20);
 
     private final List<LeaderTerm> terms = new CopyOnWriteArrayList<>();
     private final List<RevocationReason> reasons = new CopyOnWriteArrayList<>();
@@ -52,14 +49,14 @@ class RecordingListener implements LeadershipListener {
 
     /** Waits for the n-th term. */
     LeaderTerm term(int number) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(2)).until(() -> terms.size() >= number);
+        eventually().until(() -> terms.size() >= number);
         assertThat(violations).isEmpty();
         return terms.get(number - 1);
     }
 
     /** Waits for the end of the n-th term. */
     RevocationReason reason(int number) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(2)).until(() -> reasons.size() >= number);
+        eventually().until(() -> reasons.size() >= number);
         assertThat(violations).isEmpty();
         return reasons.get(number - 1);
     }

@@ -1,5 +1,7 @@
 package io.distsync.event;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import io.distsync.SyncTracing;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,7 @@ public final class CommitGate implements SyncTracing {
                 .mapToObj(i -> store.appendAsync(streams.get(i), Expected.any(), prepared.get(i)))
                 .toList()));
         var unused = store.appendAsync("gate", Expected.exists(), prepared.get(0));
-        return queued.orTimeout(1, TimeUnit.MINUTES).join().stream()
+        return queued.orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join().stream()
                 .map(CompletableFuture::join)
                 .toList();
     }

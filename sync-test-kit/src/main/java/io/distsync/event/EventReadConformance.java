@@ -3,6 +3,8 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.fill;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -179,7 +181,7 @@ abstract class EventReadConformance extends EventTestBase {
         Node node = new Node();
         Version first = node.book("a", 1);
         fill(node.store, "a", 200);
-        SyncService foreign = new RecipeNodes.Node(nodes, service -> service.timeout(BOUND)) {
+        SyncService foreign = new RecipeNodes.Node(nodes, service -> service.timeout(CALL_TIMEOUT)) {
             @Override
             protected void closeRecipe() {}
         }.service();

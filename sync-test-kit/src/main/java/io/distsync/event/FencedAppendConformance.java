@@ -4,6 +4,8 @@ import static io.distsync.event.Accounts.BALANCE;
 import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.withIds;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

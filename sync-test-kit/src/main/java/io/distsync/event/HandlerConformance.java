@@ -3,6 +3,8 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.event.EventHandlerOptions.fromBeginning;
 import static io.distsync.event.EventHandlerOptions.fromNow;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

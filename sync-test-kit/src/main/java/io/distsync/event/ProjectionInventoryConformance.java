@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.admin.Action;

@@ -3,6 +3,8 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.withIds;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

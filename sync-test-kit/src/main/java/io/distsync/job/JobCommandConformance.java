@@ -1,6 +1,8 @@
 package io.distsync.job;
 
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -129,7 +131,7 @@ public abstract class JobCommandConformance extends JobFailureConformance {
         Node operator = new Node();
         operator.connection.cutAfterNextCommit();
         CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> operator.jobs.delete(JOB));
-        soon().until(() -> operator.connection.commitsSent.get() > 1);
+        eventually().until(() -> operator.connection.commitsSent.get() > 1);
         worker.jobs.trigger(JOB);
         blocker.awaitRun();
 

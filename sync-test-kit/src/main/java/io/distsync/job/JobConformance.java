@@ -1,6 +1,7 @@
 package io.distsync.job;
 
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,7 +65,7 @@ public abstract class JobConformance extends JobInventoryConformance {
         ShardGroup arriving = scheduleShards(second, 1, NO_WORK);
 
         leaving.setWeight(0);
-        soon().until(() -> !shard.isActive());
+        eventually().until(() -> !shard.isActive());
         settle(second);
         assertThat(arriving.owned()).isEmpty();
         blocker.open();
@@ -154,7 +155,8 @@ public abstract class JobConformance extends JobInventoryConformance {
     }
 
     private void awaitOwned(ShardGroup group, int shards, Node... awaited) {
-        soon().until(() -> group.owned().size() == shards && group.status().unowned() == 0);
+        eventually()
+                .until(() -> group.owned().size() == shards && group.status().unowned() == 0);
         settle(awaited);
     }
 
@@ -217,7 +219,7 @@ public abstract class JobConformance extends JobInventoryConformance {
 
         node.jobs.close();
 
-        soon().untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             assertThat(timers.pendingTasks()).isZero();
             assertThat(node.service().status().topics())
                     .allMatch(topic -> topic.listeners().isEmpty());

@@ -6,6 +6,8 @@ import static io.distsync.job.JobOutcome.MISSED;
 import static io.distsync.job.JobOutcome.SKIPPED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static io.distsync.job.JobOutcome.TIMED_OUT;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -33,7 +35,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
         crash(crashing);
 
-        soon().untilAsserted(() -> assertRan(100, 100, 200));
+        eventually().untilAsserted(() -> assertRan(100, 100, 200));
         settle(survivor);
         assertThat(runs).extracting(JobRun::attempt).containsExactly(1, 2, 1);
         assertThat(survivor.jobs.history(JOB))
@@ -58,7 +60,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
         crash(second);
 
-        soon().until(() -> third.outcomes().size() >= 2);
+        eventually().until(() -> third.outcomes().size() >= 2);
         moveTo(200, third);
         assertRan(100, 100, 200);
         assertThat(third.outcomes()).containsExactly(LOST, LOST, SUCCEEDED);
@@ -74,7 +76,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
         crash(crashing);
 
-        soon().until(() -> survivor.outcomes().contains(LOST));
+        eventually().until(() -> survivor.outcomes().contains(LOST));
         moveTo(200, survivor);
         assertRan(100, 200);
     }
@@ -88,7 +90,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
         nodes.advance(Duration.ofMinutes(6));
         timers.advance(Duration.ofMinutes(5));
-        soon().until(() -> node.connection.renewalsEnded.get() > 0);
+        eventually().until(() -> node.connection.renewalsEnded.get() > 0);
         nodes.advance(Duration.ofMinutes(6));
         settle(other);
         blocker.open();
@@ -129,7 +131,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
         int commits = old.connection.commitsSent.get();
         old.connection.cut();
         first.open();
-        soon().until(() -> old.connection.commitsSent.get() > commits);
+        eventually().until(() -> old.connection.commitsSent.get() > commits);
         nodes.advance(LEASE.plusSeconds(1));
         JobRun repeat = second.awaitRun();
 
@@ -290,7 +292,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
         assertRan(100);
 
         nodes.advance(LEASE.plusSeconds(1));
-        soon().untilAsserted(() -> assertRan(100, 100));
+        eventually().untilAsserted(() -> assertRan(100, 100));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.distsync.job;
 
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.admin.Action;
@@ -118,7 +120,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
                 ShardOptions.defaults().withLease(Duration.ofDays(300)).withSettleTime(Duration.ZERO);
         ShardGroup group = node.shards.join(nodes.unique("tenants"), 2, options, new ShardListener() {});
         node.jobs.scheduleForEachShard(JOB, group, EVERY_100, OPTIONS, blocker);
-        soon().until(() -> group.owned().size() == 2);
+        eventually().until(() -> group.owned().size() == 2);
         settle(node);
         now = at(100);
         node.lookAtClock();

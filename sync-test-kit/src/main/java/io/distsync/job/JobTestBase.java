@@ -1,5 +1,7 @@
 package io.distsync.job;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.RecipeConformance;
@@ -25,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -82,7 +83,7 @@ public abstract class JobTestBase extends RecipeConformance {
 
             @Override
             public SyncService.Builder configure(SyncService.Builder builder) {
-                return store.configure(builder).timeout(BOUND);
+                return store.configure(builder).timeout(CALL_TIMEOUT);
             }
 
             @Override
@@ -122,11 +123,6 @@ public abstract class JobTestBase extends RecipeConformance {
         return time.getEpochSecond() - ORIGIN.getEpochSecond();
     }
 
-    /** Polls more often than {@link #eventually()}, because a test waits many times in turn. */
-    static ConditionFactory soon() {
-        return eventually().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
-    }
-
     /**
      * Waits while the timers creep forward, so that a short back-off ends. They gain less than a second on the wall
      * clocks, because a node would take more for a jump of its clock.
@@ -136,10 +132,14 @@ public abstract class JobTestBase extends RecipeConformance {
             driftSince = now;
             driftMillis = 0;
         }
-        soon().until(() -> {
-            timers.advance(Duration.ofMillis(driftMillis++ < 900 ? 1 : 0));
-            return condition.call();
-        });
+        eventually()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    timers.advance(Duration.ofMillis(driftMillis++ < 900 ? 1 : 0));
+                    return condition.call();
+                });
     }
 
     /** Moves the wall clocks and the timers together. */
@@ -311,7 +311,11 @@ public abstract class JobTestBase extends RecipeConformance {
         }
 
         void awaitInterrupt() {
-            soon().until(() -> interrupted);
+            eventually()
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> interrupted);
         }
 
         void open() {

@@ -1,5 +1,7 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,20 +49,22 @@ import org.junit.jupiter.api.Test;
 @Tag("locks")
 public abstract class LockConformance extends RecipeConformance {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    /** Shorter than the default lease, so that an expiring lease cannot end a wait. */
+    private static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
+
     private static final Duration LEASE = Duration.ofSeconds(6);
 
     private static final Duration SHORT = Duration.ofMillis(500);
 
     /** Leaves a busy machine enough time to reply. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private static final class Node extends RecipeNodes.Node {
 
         private final SyncLocks locks;
 
         Node(RecipeNodes nodes) {
-            this(nodes, TIMEOUT);
+            this(nodes, CALL_TIMEOUT);
         }
 
         /** @param timeout the timeout of the service */
@@ -99,7 +103,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     private LockGrant acquire(Node node, String name) {
-        return held(node.locks().tryLock(name, LONG, options()));
+        return held(node.locks().tryLock(name, WITHIN_LEASE, options()));
     }
 
     /** Acquires within half a lease, which proves that the previous holder released and did not expire. */
@@ -108,7 +112,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     private static CompletableFuture<Optional<LockGrant>> request(Node node, String name) {
-        return node.locks().tryLockAsync(name, LONG, options());
+        return node.locks().tryLockAsync(name, WITHIN_LEASE, options());
     }
 
     private LockGrant granted(CompletableFuture<Optional<LockGrant>> pending) {
@@ -142,7 +146,7 @@ public abstract class LockConformance extends RecipeConformance {
         AtomicInteger overlaps = new AtomicInteger();
         Together.run(8, thread -> {
             for (int n = 0; n < 25; n++) {
-                both[thread % 2].locks().withLock("counted", LONG, options(), grant -> {
+                both[thread % 2].locks().withLock("counted", WITHIN_LEASE, options(), grant -> {
                     overlaps.addAndGet(inside.getAndIncrement());
                     unguarded[0]++;
                     inside.decrementAndGet();
@@ -178,19 +182,22 @@ public abstract class LockConformance extends RecipeConformance {
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             int number = i;
-            all.add(both[i / 2 % 2].locks().tryLockAsync("x", LONG, options()).thenAccept(grant -> {
-                order.add(number);
-                var unused = grant.orElseThrow().releaseAsync();
-            }));
+            all.add(both[i / 2 % 2]
+                    .locks()
+                    .tryLockAsync("x", WITHIN_LEASE, options())
+                    .thenAccept(grant -> {
+                        order.add(number);
+                        var unused = grant.orElseThrow().releaseAsync();
+                    }));
             int waiting = i + 2;
             eventually().until(() -> queueLength(both[0], "x") == waiting);
         }
         first.close();
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .orTimeout(20, TimeUnit.SECONDS)
+                .orTimeout(WITHIN_LEASE.toSeconds(), TimeUnit.SECONDS)
                 .join();
         assertThat(order).isEqualTo(IntStream.range(0, 12).boxed().toList());
-        eventually().until(() -> queueLength(both[0], "x") == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(both[0], "x") == 0);
     }
 
     @Test
@@ -277,7 +284,7 @@ public abstract class LockConformance extends RecipeConformance {
             }
         });
         assertThat(granted).hasPositiveValue();
-        eventually().until(() -> queueLength(both[0], "raced") == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(both[0], "raced") == 0);
         assertThat(acquire(both[1], "raced").release()).isEqualTo(Release.RELEASED);
     }
 
@@ -290,7 +297,7 @@ public abstract class LockConformance extends RecipeConformance {
             AtomicReference<Boolean> flag = new AtomicReference<>();
             Thread waiting = new Thread(() -> {
                 try {
-                    a.locks().tryLock("x", LONG, options());
+                    a.locks().tryLock("x", WITHIN_LEASE, options());
                 } catch (RuntimeException e) {
                     failure.set(e);
                 }
@@ -305,7 +312,7 @@ public abstract class LockConformance extends RecipeConformance {
                     .hasMessageContaining("interrupted")
                     .hasMessageContaining("'x'");
             assertThat(flag.get()).isTrue();
-            eventually().until(() -> queueLength(a, "x") == 1);
+            eventually().atMost(WITHIN_LEASE).until(() -> queueLength(a, "x") == 1);
             assertThat(grant.isValid()).isTrue();
         }
     }
@@ -318,7 +325,7 @@ public abstract class LockConformance extends RecipeConformance {
         CompletableFuture<Optional<LockGrant>> waiting = request(a, "x");
         eventually().until(() -> queueLength(a, "x") == 2);
         assertThat(waiting.cancel(false)).isTrue();
-        eventually().until(() -> queueLength(a, "x") == 1);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(a, "x") == 1);
         assertThat(grant.release()).isEqualTo(Release.RELEASED);
         assertThat(acquire(a, "x").release()).isEqualTo(Release.RELEASED);
     }
@@ -334,7 +341,7 @@ public abstract class LockConformance extends RecipeConformance {
             CompletableFuture<Optional<LockGrant>> waiting = request(last, "x");
             eventually().until(() -> queueLength(both[0], "x") == 3);
             between.cancel(false);
-            eventually().until(() -> queueLength(both[0], "x") == 2);
+            eventually().atMost(WITHIN_LEASE).until(() -> queueLength(both[0], "x") == 2);
             assertThat(waiting).isNotDone();
             grant.close();
             assertThat(granted(waiting).release()).isEqualTo(Release.RELEASED);
@@ -388,8 +395,8 @@ public abstract class LockConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofMillis(1_500));
-        LockGrant grant = held(a.locks().tryLock("x", LONG, shortLease));
-        CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", LONG, shortLease);
+        LockGrant grant = held(a.locks().tryLock("x", WITHIN_LEASE, shortLease));
+        CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", WITHIN_LEASE, shortLease);
         eventually().until(() -> queueLength(a, "x") == 2);
         String waiterKey = lastKey(a, "x");
         for (int i = 0; i < 4; i++) {
@@ -409,7 +416,7 @@ public abstract class LockConformance extends RecipeConformance {
     @DisplayName("L10: a released lock is not renewed")
     void noRenewalAfterRelease() {
         Node a = new Node(nodes);
-        LockGrant grant = held(a.locks().tryLock("x", LONG, options()));
+        LockGrant grant = held(a.locks().tryLock("x", WITHIN_LEASE, options()));
         grant.close();
         assertThat(queueLength(a, "x")).isZero();
         List<LossReason> lost = losses(grant);
@@ -426,7 +433,7 @@ public abstract class LockConformance extends RecipeConformance {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant grant =
-                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(6))));
+                held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofSeconds(6))));
         List<LossReason> lost = losses(grant);
         a.cut();
         eventually().until(() -> grant.remaining().toMillis() < 3_750); // the first renewal is overdue
@@ -442,7 +449,7 @@ public abstract class LockConformance extends RecipeConformance {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant grant =
-                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofMillis(500))));
+                held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofMillis(500))));
         List<LossReason> lost = losses(grant);
         a.cut();
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.EXPIRED));
@@ -462,10 +469,10 @@ public abstract class LockConformance extends RecipeConformance {
     void lostByTheStore() {
         Node a = new Node(nodes);
         LockGrant grant =
-                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(3))));
+                held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofSeconds(3))));
         List<LossReason> lost = losses(grant);
         clear(a, "x");
-        eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
+        eventually().atMost(WITHIN_LEASE).untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
         assertThat(grant.isValid()).isFalse();
         assertThat(queueLength(a, "x")).isZero();
     }
@@ -477,7 +484,7 @@ public abstract class LockConformance extends RecipeConformance {
         Node b = new Node(nodes);
         LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofMillis(300));
         LockGrant grant = acquire(a, "x");
-        CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", LONG, shortLease);
+        CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", WITHIN_LEASE, shortLease);
         eventually().until(() -> queueLength(a, "x") == 2);
         stored(a, "x").remove(lastKey(a, "x"));
         eventually().until(() -> queueLength(a, "x") == 2);
@@ -489,9 +496,11 @@ public abstract class LockConformance extends RecipeConformance {
     @DisplayName("L12: a holder loses the lock after the maximum hold")
     void maximumHold() {
         Node a = new Node(nodes);
-        LockGrant grant = held(a.locks().tryLock("x", LONG, options().withMaximumHold(Duration.ofSeconds(1))));
+        LockGrant grant = held(a.locks().tryLock("x", WITHIN_LEASE, options().withMaximumHold(Duration.ofSeconds(1))));
         List<LossReason> lost = losses(grant);
-        eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.MAXIMUM_HOLD));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(lost).containsExactly(LossReason.MAXIMUM_HOLD));
         assertThat(grant.isValid()).isFalse();
         assertThat(grant.release()).isEqualTo(Release.ALREADY_LOST);
         assertThat(acquire(a, "x").release()).isEqualTo(Release.RELEASED);
@@ -508,7 +517,7 @@ public abstract class LockConformance extends RecipeConformance {
         eventually().until(() -> queueLength(b, "y") == 2);
         a.locks().close();
         assertThat(waiting)
-                .failsWithin(BOUND)
+                .failsWithin(WITHIN_LEASE)
                 .withThrowableThat()
                 .withCauseInstanceOf(SyncException.class) // the reply to the join may still be in flight
                 .withMessageContaining("closed");
@@ -529,7 +538,7 @@ public abstract class LockConformance extends RecipeConformance {
     void closingTheService() {
         Node a = new Node(nodes);
         LockGrant grant =
-                held(a.locks().tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(1))));
+                held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofSeconds(1))));
         List<LossReason> lost = losses(grant);
         a.locks().close();
         a.service().close();
@@ -550,7 +559,7 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(pending.stream().flatMap(result -> result.join().stream()))
                 .singleElement()
                 .satisfies(grant -> assertThat(grant.release()).isEqualTo(Release.RELEASED));
-        eventually().until(() -> queueLength(all.get(0), "nightly") == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(all.get(0), "nightly") == 0);
     }
 
     @Test
@@ -562,13 +571,13 @@ public abstract class LockConformance extends RecipeConformance {
         a.cut();
         for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(2))) {
             assertThat(a.locks().tryLockAsync("x", wait, options()))
-                    .failsWithin(Duration.ofSeconds(10))
+                    .failsWithin(BOUND)
                     .withThrowableThat()
                     .withCauseInstanceOf(SyncException.class);
         }
         a.heal();
         Node b = new Node(nodes);
-        eventually().until(() -> queueLength(b, "x") == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(b, "x") == 0);
     }
 
     @Test
@@ -598,7 +607,7 @@ public abstract class LockConformance extends RecipeConformance {
     void scoped() {
         Node a = new Node(nodes);
         IllegalStateException thrown = new IllegalStateException("by the action");
-        assertThatThrownBy(() -> a.locks().withLock("x", LONG, grant -> {
+        assertThatThrownBy(() -> a.locks().withLock("x", WITHIN_LEASE, grant -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
@@ -614,14 +623,15 @@ public abstract class LockConformance extends RecipeConformance {
     @DisplayName("L15: the message says when a caller waited for its own lock")
     void nested() {
         Node a = new Node(nodes);
-        assertThatThrownBy(() ->
-                        a.locks().withLock("x", LONG, outer -> a.locks().withLock("x", SHORT, inner -> "never")))
+        assertThatThrownBy(() -> a.locks()
+                        .withLock("x", WITHIN_LEASE, outer -> a.locks().withLock("x", SHORT, inner -> "never")))
                 .isInstanceOf(LockNotAcquiredException.class)
                 .hasMessageContaining("lock 'x' was held by the calling thread itself")
                 .hasMessageContaining("500 ms");
         CompletableFuture<String> other =
-                CompletableFuture.supplyAsync(() -> a.locks().withLock("x", LONG, outer -> {
-                    assertThat(a.locks().withLock("y", LONG, LockGrant::name)).isEqualTo("y");
+                CompletableFuture.supplyAsync(() -> a.locks().withLock("x", WITHIN_LEASE, outer -> {
+                    assertThat(a.locks().withLock("y", WITHIN_LEASE, LockGrant::name))
+                            .isEqualTo("y");
                     return outer.name();
                 }));
         assertThat(other).succeedsWithin(BOUND).isEqualTo("x");
@@ -632,18 +642,18 @@ public abstract class LockConformance extends RecipeConformance {
     void checkedExceptions() throws Exception {
         Node a = new Node(nodes);
         IOException thrown = new IOException("by the action");
-        assertThatThrownBy(() -> a.locks().runWithLock("x", LONG, grant -> {
+        assertThatThrownBy(() -> a.locks().runWithLock("x", WITHIN_LEASE, grant -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
-        assertThatThrownBy(() -> a.locks().callWithLock("x", LONG, grant -> {
+        assertThatThrownBy(() -> a.locks().callWithLock("x", WITHIN_LEASE, grant -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
         List<String> called = new ArrayList<>();
-        a.locks().runWithLock("x", LONG, options(), grant -> called.add(grant.name()));
+        a.locks().runWithLock("x", WITHIN_LEASE, options(), grant -> called.add(grant.name()));
         assertThat(called).containsExactly("x");
-        assertThat(a.locks().callWithLock("x", LONG, options(), LockGrant::name))
+        assertThat(a.locks().callWithLock("x", WITHIN_LEASE, options(), LockGrant::name))
                 .isEqualTo("x");
     }
 
@@ -664,12 +674,12 @@ public abstract class LockConformance extends RecipeConformance {
         nodes.advance(Duration.ofMinutes(4));
         ahead.wakeAfter(Duration.ofMinutes(4).plusSeconds(36));
         assertThat(markers.begin(lock, Duration.ZERO)).isFalse();
-        assertThat(markers.begin(lock, LONG)).isFalse();
+        assertThat(markers.begin(lock, WITHIN_LEASE)).isFalse();
 
         nodes.advance(Duration.ofMinutes(1));
         assertThat(markers.begin(lock, Duration.ZERO)).isTrue();
-        assertThat(markers.begin(lock, LONG)).isTrue();
-        assertThat(markers.begin(lock, LONG)).isFalse();
+        assertThat(markers.begin(lock, WITHIN_LEASE)).isTrue();
+        assertThat(markers.begin(lock, WITHIN_LEASE)).isFalse();
     }
 
     // --- names ------------------------------------------------------------------------------------------------------
@@ -697,7 +707,7 @@ public abstract class LockConformance extends RecipeConformance {
         LockOptions shared = options().shared();
         List<LockGrant> readers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            readers.add(held((i % 2 == 0 ? a : b).locks().tryLock("x", LONG, shared)));
+            readers.add(held((i % 2 == 0 ? a : b).locks().tryLock("x", WITHIN_LEASE, shared)));
         }
         assertThat(tryNow(b, "x")).isEmpty();
         assertThat(readers).allMatch(LockGrant::isValid);
@@ -707,7 +717,7 @@ public abstract class LockConformance extends RecipeConformance {
             assertThat(a.locks().tryLock("x", SHORT, shared)).isEmpty();
             assertThat(writer.isValid()).isTrue();
         }
-        assertThat(held(a.locks().tryLock("x", LONG, shared)).release()).isEqualTo(Release.RELEASED);
+        assertThat(held(a.locks().tryLock("x", WITHIN_LEASE, shared)).release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
@@ -718,20 +728,20 @@ public abstract class LockConformance extends RecipeConformance {
         LockOptions shared = options().shared();
         List<LockGrant> readers = new ArrayList<>();
         for (int i = 0; i < 40; i++) { // more than one page of shared entries
-            readers.add(held(a.locks().tryLock("x", LONG, shared)));
+            readers.add(held(a.locks().tryLock("x", WITHIN_LEASE, shared)));
         }
         CompletableFuture<Optional<LockGrant>> writer = request(b, "x");
         eventually().until(() -> queueLength(a, "x") == 41);
         List<CompletableFuture<Optional<LockGrant>>> behind = new ArrayList<>();
         for (Node node : List.of(a, b, a, b)) {
-            behind.add(node.locks().tryLockAsync("x", LONG, shared));
+            behind.add(node.locks().tryLockAsync("x", WITHIN_LEASE, shared));
             int waiting = 41 + behind.size();
             eventually().until(() -> queueLength(a, "x") == waiting);
         }
         Collections.shuffle(readers, new Random(5));
         LockGrant last = readers.remove(0);
         readers.forEach(LockGrant::close);
-        eventually().until(() -> queueLength(a, "x") == 6);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(a, "x") == 6);
         assertThat(writer).isNotDone();
         assertThat(behind).noneMatch(CompletableFuture::isDone);
         last.close();
@@ -742,7 +752,7 @@ public abstract class LockConformance extends RecipeConformance {
         behind.forEach(
                 reader -> assertThat(reader.join().orElseThrow().isValid()).isTrue());
         behind.forEach(reader -> reader.join().orElseThrow().close());
-        eventually().until(() -> queueLength(a, "x") == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> queueLength(a, "x") == 0);
     }
 
     // --- the store --------------------------------------------------------------------------------------------------

@@ -1,5 +1,7 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,6 +47,9 @@ public abstract class RegistryConformance extends RecipeConformance {
             RegistrationOptions.defaults().withLease(LEASE);
     private static final RegistrationOptions LONG_LEASE =
             RegistrationOptions.defaults().withLease(Duration.ofSeconds(30));
+
+    /** Shorter than {@link #LONG_LEASE}, so that an expiring lease cannot end a wait. */
+    private static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
 
     private final List<Subscription> recordings = new ArrayList<>();
     /** Deletes all data of the store, including the topic, like a restart without persistence. */
@@ -111,7 +116,9 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     private static void awaitIds(ServiceView view, String... ids) {
-        eventually().untilAsserted(() -> assertThat(ids(view)).containsExactly(ids));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(ids(view)).containsExactly(ids));
     }
 
     private static List<String> ids(ServiceView view) {
@@ -119,7 +126,9 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     private static void awaitStatus(Registration registration, RegistrationStatus status) {
-        eventually().untilAsserted(() -> assertThat(registration.status()).isEqualTo(status));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(registration.status()).isEqualTo(status));
     }
 
     // --- being listed -----------------------------------------------------------------------------------------------
@@ -228,7 +237,9 @@ public abstract class RegistryConformance extends RecipeConformance {
         List<RegistrationStatus> delivered = new CopyOnWriteArrayList<>();
         older.onStatus(delivered::add);
         Registration newer = b.register(instance("one").withWeight(2));
-        eventually().untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REPLACED));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REPLACED));
         assertThat(older.update(instance -> instance.withWeight(9))).isEqualTo(RegistrationStatus.REPLACED);
         older.close();
         awaitRenewal(newer::remaining);
@@ -352,7 +363,9 @@ public abstract class RegistryConformance extends RecipeConformance {
         stored(b).remove("one");
         eventually().untilAsserted(() -> assertThat(log.causes()).endsWith(Cause.DELETE, Cause.WRITE));
         awaitIds(onB, "one");
-        eventually().untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REGISTERED));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REGISTERED));
     }
 
     @Test
@@ -374,7 +387,9 @@ public abstract class RegistryConformance extends RecipeConformance {
 
         loseEverything(topic().name());
 
-        eventually().untilAsserted(() -> assertThat(onB.all()).hasSize(10));
+        eventually()
+                .atMost(WITHIN_LEASE)
+                .untilAsserted(() -> assertThat(onB.all()).hasSize(10));
         assertThat(onB.find("dead")).isEmpty();
         alive.forEach(each -> awaitStatus(each, RegistrationStatus.REGISTERED));
         assertThat(b.registry().fetch("orders").all()).hasSize(10);

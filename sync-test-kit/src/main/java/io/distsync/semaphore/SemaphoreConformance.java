@@ -1,5 +1,7 @@
 package io.distsync.semaphore;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,13 +45,15 @@ import org.junit.jupiter.api.Test;
 @Tag("semaphores")
 public abstract class SemaphoreConformance extends RecipeConformance {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    /** Shorter than the default lease, so that an expiring lease cannot end a wait. */
+    private static final Duration WITHIN_LEASE = Duration.ofSeconds(20);
+
     private static final Duration LEASE = Duration.ofSeconds(6);
 
     private static final Duration SHORT = Duration.ofMillis(500);
 
     /** Leaves a busy machine enough time to reply. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private static final class Node extends RecipeNodes.Node {
 
@@ -61,7 +65,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         }
 
         Node(RecipeNodes nodes, Duration lease) {
-            this(nodes, lease, TIMEOUT);
+            this(nodes, lease, CALL_TIMEOUT);
         }
 
         /** @param timeout the timeout of the service */
@@ -117,7 +121,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     private Permit acquire(SyncSemaphore semaphore) {
-        return held(semaphore.tryAcquire(LONG));
+        return held(semaphore.tryAcquire(WITHIN_LEASE));
     }
 
     private Permit granted(CompletableFuture<Optional<Permit>> pending) {
@@ -141,7 +145,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Together.run(8, thread -> {
             SyncSemaphore semaphore = both[thread % 2].semaphore(3);
             for (int n = 0; n < 25; n++) {
-                int last = semaphore.withPermit(LONG, permit -> {
+                int last = semaphore.withPermit(WITHIN_LEASE, permit -> {
                     peak.accumulateAndGet(inside.incrementAndGet(), Math::max);
                     done.incrementAndGet();
                     return inside.getAndDecrement();
@@ -170,20 +174,23 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         for (int i = 0; i < 8; i++) {
             int number = i;
             int permits = 2 - i % 2;
-            all.add(both[i / 2 % 2].semaphore(2).tryAcquireAsync(permits, LONG).thenAccept(granted -> {
-                order.add(number);
-                assertThat(granted.orElseThrow().release()).isEqualTo(Release.RELEASED);
-            }));
+            all.add(both[i / 2 % 2]
+                    .semaphore(2)
+                    .tryAcquireAsync(permits, WITHIN_LEASE)
+                    .thenAccept(granted -> {
+                        order.add(number);
+                        assertThat(granted.orElseThrow().release()).isEqualTo(Release.RELEASED);
+                    }));
             int waiting = i + 2;
             eventually().until(() -> both[0].queueLength() == waiting);
         }
         assertThat(order).isEmpty();
         first.close();
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .orTimeout(20, TimeUnit.SECONDS)
+                .orTimeout(WITHIN_LEASE.toSeconds(), TimeUnit.SECONDS)
                 .join();
         assertThat(order).isEqualTo(IntStream.range(0, 8).boxed().toList());
-        eventually().until(() -> both[0].queueLength() == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> both[0].queueLength() == 0);
     }
 
     @Test
@@ -209,12 +216,12 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node node = new Node(nodes);
         SyncSemaphore semaphore = node.semaphore(1);
         Permit held = acquire(semaphore);
-        CompletableFuture<Optional<Permit>> waiting = semaphore.tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = semaphore.tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> node.queueLength() == 2);
         assertThat(waiting.cancel(false)).isTrue();
-        eventually().until(() -> node.queueLength() == 1);
+        eventually().atMost(WITHIN_LEASE).until(() -> node.queueLength() == 1);
         assertThat(tryNow(semaphore)).isEmpty();
-        eventually().until(() -> node.queueLength() == 1);
+        eventually().atMost(WITHIN_LEASE).until(() -> node.queueLength() == 1);
         assertThat(held.release()).isEqualTo(Release.RELEASED);
         assertThat(acquire(semaphore).release()).isEqualTo(Release.RELEASED);
     }
@@ -227,9 +234,9 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Permit held = acquire(a.semaphore(1));
-        CompletableFuture<Optional<Permit>> here = a.semaphore(1).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> here = a.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 2);
-        CompletableFuture<Optional<Permit>> there = b.semaphore(1).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> there = b.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 3);
         b.semaphore(1).resize(3);
         assertThat(here).succeedsWithin(BOUND);
@@ -249,11 +256,11 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         List<Permit> held = List.of(acquire(a.semaphore(3)), acquire(a.semaphore(3)), acquire(b.semaphore(3)));
         a.semaphore(3).resize(1);
         assertThat(held).allMatch(Permit::isValid);
-        CompletableFuture<Optional<Permit>> waiting = b.semaphore(3).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = b.semaphore(3).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 4);
         held.get(0).close();
         held.get(2).close();
-        eventually().until(() -> a.queueLength() == 2);
+        eventually().atMost(WITHIN_LEASE).until(() -> a.queueLength() == 2);
         assertThat(tryNow(b.semaphore(3))).isEmpty();
         assertThat(waiting).isNotDone();
         held.get(1).close();
@@ -267,7 +274,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         List<Permit> held = List.of(acquire(a.semaphore(2)), acquire(a.semaphore(2)));
-        CompletableFuture<Optional<Permit>> waiting = a.semaphore(2).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = a.semaphore(2).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 3);
         a.holdFeeds();
         b.semaphore(2).resize(1);
@@ -347,7 +354,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes, Duration.ofMillis(1_500));
         Permit held = acquire(a.semaphore(1));
-        CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 2);
         for (int i = 0; i < 3; i++) {
             awaitRenewal(held::remaining);
@@ -365,7 +372,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes, Duration.ofMillis(300));
         Permit held = acquire(a.semaphore(1));
-        CompletableFuture<Optional<Permit>> waiting = b.semaphore(1).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = b.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> a.queueLength() == 2);
         a.stored()
                 .remove(a.stored()
@@ -386,11 +393,11 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Permit held = acquire(a.semaphore(1));
-        CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(LONG);
+        CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
         eventually().until(() -> b.queueLength() == 2);
         a.closeRecipe();
         assertThat(waiting)
-                .failsWithin(BOUND)
+                .failsWithin(WITHIN_LEASE)
                 .withThrowableThat()
                 .withCauseInstanceOf(SyncException.class) // the reply to the join may still be in flight
                 .withMessageContaining("closed");
@@ -417,7 +424,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         assertThat(pending.stream().flatMap(result -> result.join().stream()))
                 .hasSize(2)
                 .allSatisfy(permit -> assertThat(permit.release()).isEqualTo(Release.RELEASED));
-        eventually().until(() -> all.get(0).queueLength() == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> all.get(0).queueLength() == 0);
     }
 
     @Test
@@ -429,13 +436,13 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         a.cut();
         for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(2))) {
             assertThat(a.semaphore(1).tryAcquireAsync(wait))
-                    .failsWithin(Duration.ofSeconds(10))
+                    .failsWithin(BOUND)
                     .withThrowableThat()
                     .withCauseInstanceOf(SyncException.class);
         }
         a.heal();
         Node b = new Node(nodes);
-        eventually().until(() -> b.queueLength() == 0);
+        eventually().atMost(WITHIN_LEASE).until(() -> b.queueLength() == 0);
     }
 
     @Test
@@ -446,7 +453,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
             assertThatThrownBy(() -> a.semaphore(permits))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("" + permits);
-            assertThatThrownBy(() -> a.semaphore(1).tryAcquire(permits, LONG))
+            assertThatThrownBy(() -> a.semaphore(1).tryAcquire(permits, WITHIN_LEASE))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("" + permits);
         }
@@ -464,7 +471,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     void scoped() {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
         IllegalStateException thrown = new IllegalStateException("by the action");
-        assertThatThrownBy(() -> semaphore.withPermit(LONG, permit -> {
+        assertThatThrownBy(() -> semaphore.withPermit(WITHIN_LEASE, permit -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
@@ -480,7 +487,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     @DisplayName("P8: the message says when a caller waited for its own permit")
     void nested() {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
-        assertThatThrownBy(() -> semaphore.withPermit(LONG, outer -> semaphore.withPermit(SHORT, inner -> "never")))
+        assertThatThrownBy(() ->
+                        semaphore.withPermit(WITHIN_LEASE, outer -> semaphore.withPermit(SHORT, inner -> "never")))
                 .isInstanceOf(NoPermitException.class)
                 .hasMessageContaining("semaphore 'x' was held by the calling thread itself");
     }
@@ -490,18 +498,18 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     void checkedExceptions() throws Exception {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
         IOException thrown = new IOException("by the action");
-        assertThatThrownBy(() -> semaphore.runWithPermit(LONG, permit -> {
+        assertThatThrownBy(() -> semaphore.runWithPermit(WITHIN_LEASE, permit -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
-        assertThatThrownBy(() -> semaphore.callWithPermit(LONG, permit -> {
+        assertThatThrownBy(() -> semaphore.callWithPermit(WITHIN_LEASE, permit -> {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
         List<String> called = new ArrayList<>();
-        semaphore.runWithPermit(LONG, permit -> called.add(permit.name()));
+        semaphore.runWithPermit(WITHIN_LEASE, permit -> called.add(permit.name()));
         assertThat(called).containsExactly("x");
-        assertThat(semaphore.callWithPermit(LONG, Permit::name)).isEqualTo("x");
+        assertThat(semaphore.callWithPermit(WITHIN_LEASE, Permit::name)).isEqualTo("x");
     }
 
     @Test
@@ -510,7 +518,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         List<Permit> all = NAMES.stream()
-                .map(name -> held(a.semaphores.semaphore(name, 1).tryAcquire(LONG)))
+                .map(name -> held(a.semaphores.semaphore(name, 1).tryAcquire(WITHIN_LEASE)))
                 .toList();
         assertThat(all).extracting(Permit::name).isEqualTo(NAMES);
         assertThat(a.semaphores.status()).extracting(HoldStatus::name).containsExactlyInAnyOrderElementsOf(NAMES);

@@ -1,5 +1,6 @@
 package io.distsync.shard;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.error.RejectedException;
@@ -79,7 +80,7 @@ public abstract class HandOverConformance extends ShardTestBase {
 
         second.node().connection.cut();
         blocker.open();
-        soon().until(() -> first.group().status().unowned() == 1);
+        eventually().until(() -> first.group().status().unowned() == 1);
         crash(second);
 
         awaitOwned(2, first);
@@ -93,7 +94,7 @@ public abstract class HandOverConformance extends ShardTestBase {
         first.node().connection.holdFeed();
 
         Joined second = join(4);
-        soon().until(() -> assignment(second).shards().size() == 2);
+        eventually().until(() -> assignment(second).shards().size() == 2);
 
         assertThat(first.group().status().members()).isOne();
         assertThat(first.group().owned()).hasSize(4);
@@ -120,7 +121,7 @@ public abstract class HandOverConformance extends ShardTestBase {
                 ? network.thenCompose(open -> slow.connection.send(commit))
                 : slow.connection.send(commit));
         Joined first = slow.join(4, OPTIONS, NO_WORK);
-        soon().until(() -> network.getNumberOfDependents() > 0);
+        eventually().until(() -> network.getNumberOfDependents() > 0);
         Joined second = join(4);
         awaitOwned(2, second);
 
@@ -152,12 +153,13 @@ public abstract class HandOverConformance extends ShardTestBase {
         Joined old = join(3, OPTIONS, blocker);
         awaitOwned(3, old);
         Joined first = join(8);
-        soon().until(() -> first.group().status().role() == ShardStatus.Role.COUNT_MISMATCH);
+        eventually().until(() -> first.group().status().role() == ShardStatus.Role.COUNT_MISMATCH);
         assertThat(old.group().owned()).hasSize(3);
 
         Joined second = join(8);
         blocker.awaitBlocked();
-        soon().until(() -> old.stops().size() == 3 && first.group().status().count() == 8);
+        eventually()
+                .until(() -> old.stops().size() == 3 && first.group().status().count() == 8);
 
         assertThat(first.group().owners()).isEmpty();
         blocker.open();
@@ -192,7 +194,7 @@ public abstract class HandOverConformance extends ShardTestBase {
 
         second.awaitShard();
         assertThat(first.node().write(stale)).isFalse();
-        soon().until(() -> first.stops().contains(StopReason.LOST));
+        eventually().until(() -> first.stops().contains(StopReason.LOST));
     }
 
     @Test
@@ -205,8 +207,9 @@ public abstract class HandOverConformance extends ShardTestBase {
                 : node.connection.send(commit));
         Joined member = node.join(1, OPTIONS.withFencedTopics(data()), NO_WORK);
 
-        soon().until(() -> rejected.get() > 0
-                && node.entries().get(StoredGroupEntry.shardKey(0)).isEmpty());
+        eventually()
+                .until(() -> rejected.get() > 0
+                        && node.entries().get(StoredGroupEntry.shardKey(0)).isEmpty());
         assertThat(starts).isEmpty();
 
         node.connection.heal();

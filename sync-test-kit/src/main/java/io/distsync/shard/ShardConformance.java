@@ -1,5 +1,6 @@
 package io.distsync.shard;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.time.VirtualTime;
@@ -37,7 +38,7 @@ public abstract class ShardConformance extends HandOverConformance {
     void limit() {
         Joined limited = join(8, OPTIONS.withMaxShards(2));
         awaitOwned(2, limited);
-        soon().until(() -> limited.group().status().unowned() == 6);
+        eventually().until(() -> limited.group().status().unowned() == 6);
 
         awaitOwned(6, join(8));
 
@@ -104,7 +105,7 @@ public abstract class ShardConformance extends HandOverConformance {
         for (ShardView view : List.of(
                 passive.shards.observe(groupName()),
                 passive.join(4, OPTIONS.withWeight(0), NO_WORK).group())) {
-            soon().until(() -> view.owners().size() == 4);
+            eventually().until(() -> view.owners().size() == 4);
             assertThat(time.pendingTasks()).isZero();
             view.close();
         }
@@ -163,7 +164,7 @@ public abstract class ShardConformance extends HandOverConformance {
         Joined second = join(64, OPTIONS.withMaxShards(32));
         awaitOwned(32, first, second);
         ShardView view = new Node().shards.observe(groupName());
-        soon().until(() -> view.owners().size() == 64);
+        eventually().until(() -> view.owners().size() == 64);
 
         assertThat(first.group().shardOf("tenant-42")).isEqualTo(47);
         for (Shard shard : second.group().owned()) {
@@ -213,7 +214,7 @@ public abstract class ShardConformance extends HandOverConformance {
                 .map(name -> node.shards.join(nodes.unique(name), 1, OPTIONS.withFencedTopics(data()), NO_WORK))
                 .toList();
 
-        soon().until(() -> groups.stream().allMatch(group -> group.owns("key")));
+        eventually().until(() -> groups.stream().allMatch(group -> group.owns("key")));
 
         assertThat(groups).allMatch(group -> node.write(group.owned().get(0)));
     }

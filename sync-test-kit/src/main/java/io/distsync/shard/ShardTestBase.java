@@ -1,5 +1,6 @@
 package io.distsync.shard;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.RecipeConformance;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -103,11 +103,6 @@ public abstract class ShardTestBase extends RecipeConformance {
                 .orElseThrow();
     }
 
-    /** Polls more often than {@link #eventually()}, because a test waits for many hand-overs in turn. */
-    static ConditionFactory soon() {
-        return eventually().pollInSameThread().pollInterval(Duration.ofMillis(1));
-    }
-
     Joined join(int count) {
         return join(count, OPTIONS, NO_WORK);
     }
@@ -122,13 +117,16 @@ public abstract class ShardTestBase extends RecipeConformance {
 
     /** Waits until each member owns this many shards. */
     static void awaitOwned(int shards, Joined... members) {
-        soon().untilAsserted(() -> assertOwned(shards, List.of(members)));
+        eventually()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() -> assertOwned(shards, List.of(members)));
     }
 
     /** Advances the members' clocks until each member owns this many shards. The members must have the weight 1. */
     static void settle(int shards, List<Joined> members) {
         members.forEach(member -> member.awaitMembers(members.size()));
-        soon().untilAsserted(() -> {
+        eventually().pollInSameThread().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
             Joined proposer = members.get(0);
             proposer.node().wakeAfter(MANUAL);
             proposer.group().setWeight(1); // Triggers a step, because timers ignore the jump of the clock.
@@ -166,11 +164,18 @@ public abstract class ShardTestBase extends RecipeConformance {
     record Joined(Node node, ShardGroup group, Queue<StopReason> stops) {
 
         void awaitMembers(int count) {
-            soon().until(() -> group.status().members() == count);
+            eventually()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> group.status().members() == count);
         }
 
         Shard awaitShard() {
-            return soon().until(group::owned, owned -> !owned.isEmpty()).get(0);
+            return eventually()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(group::owned, owned -> !owned.isEmpty())
+                    .get(0);
         }
     }
 
@@ -254,7 +259,7 @@ public abstract class ShardTestBase extends RecipeConformance {
         }
 
         Shard awaitBlocked() {
-            soon().until(blocked::isDone);
+            eventually().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(blocked::isDone);
             return blocked.join();
         }
 

@@ -22,7 +22,9 @@ final class BackupFiles {
 
     static void restore(SyncBackend backend, String file) {
         try {
-            SyncBackups.of(backend).withTimeout(Deployment.PATIENCE).restore(Path.of(file), RestoreOptions.defaults());
+            SyncBackups.of(backend)
+                    .withTimeout(Deployment.PROCEDURE_TIMEOUT)
+                    .restore(Path.of(file), RestoreOptions.defaults());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

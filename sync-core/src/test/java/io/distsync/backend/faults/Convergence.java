@@ -3,8 +3,8 @@ package io.distsync.backend.faults;
 import static io.distsync.backend.faults.StoreReader.get;
 import static io.distsync.backend.faults.StoreReader.sums;
 import static io.distsync.backend.faults.StoreReader.versioned;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Versioned;
 import io.distsync.backend.Page;
@@ -23,8 +23,7 @@ final class Convergence {
 
     /** Waits until every replica and every listener matches the store. */
     static void awaitConvergence(FaultRun run, SyncBackend store) {
-        await("listeners converge")
-                .atMost(FaultRun.TIMEOUT)
+        eventually("listeners converge")
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(() -> assertThat(diverged(run, store)).isEmpty());
     }

@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
 import io.distsync.testsupport.tier.ServerAccess;
@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 
 /** An application of several {@link LoadedNode}s on which a row of the operations suite performs its procedures. */
 abstract class Deployment implements AutoCloseable {
@@ -22,7 +21,7 @@ abstract class Deployment implements AutoCloseable {
     /* Threads. Only the test thread calls a deployment. */
 
     /** The limit for every wait. It is generous because build machines may be slow. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int MAX_REPORTED = 3;
 
@@ -40,14 +39,6 @@ abstract class Deployment implements AutoCloseable {
 
     /** Returns the configuration that a node reads if it starts now. */
     abstract NodeSettings settings(String name);
-
-    static ConditionFactory eventually(String condition) {
-        return await(condition)
-                .atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(50))
-                .pollInSameThread();
-    }
 
     /** Returns a path in a directory that is deleted after the row. */
     Path path(String name) {
@@ -152,6 +143,9 @@ abstract class Deployment implements AutoCloseable {
         long now = System.nanoTime();
         for (LoadedNode node : running.values()) {
             eventually(node.id() + " updates, reads and locks")
+                    .atMost(PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
                     .failFast(
                             () -> assertThat(history.problems()).as("failures").isEmpty())
                     .until(() -> history.hasWorkedSince(node.id(), now));
@@ -169,6 +163,9 @@ abstract class Deployment implements AutoCloseable {
                     .as("%s reads the same log", node.id())
                     .isTrue();
             eventually("the listener of " + node.id() + " has the last change")
+                    .atMost(PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
                     .until(() -> node.listener().last().version(), last.version()::equals);
         }
         List<String> violations = history.violations(log).entrySet().stream()

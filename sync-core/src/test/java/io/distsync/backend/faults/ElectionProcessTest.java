@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -42,7 +41,6 @@ class ElectionProcessTest {
 
     private static final Logger log = LoggerFactory.getLogger(ElectionProcessTest.class);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEASE = Duration.ofSeconds(1);
 
     /** Exceeds every timeout in this test. */
@@ -260,10 +258,6 @@ class ElectionProcessTest {
                 .filter(line -> line.subject().equals(term.subject()))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
     }
 
     private static void awaitSince(long begin, Duration time) {

@@ -1,8 +1,9 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.event.Accounts.fill;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(240)
 class EventHandlerFaultsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
 
     @Test
     @DisplayName("V9: after kill -9, no event is missed, and only the events since the checkpoint repeat")
@@ -45,7 +46,7 @@ class EventHandlerFaultsTest {
                 Processes processes = new Processes();
                 SyncBackend backend = Store.open(servers.arguments());
                 SyncService service =
-                        SyncService.builder(backend).timeout(BOUND).build();
+                        SyncService.builder(backend).timeout(CALL_TIMEOUT).build();
                 EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES)) {
             fill(store, "a", 1_000);
             long reached = 0;
@@ -84,7 +85,7 @@ class EventHandlerFaultsTest {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 SyncBackend backend = Store.open(List.of(String.valueOf(redis.port())));
                 SyncService service =
-                        SyncService.builder(backend).timeout(BOUND).build();
+                        SyncService.builder(backend).timeout(CALL_TIMEOUT).build();
                 SyncBackend local = LocalSyncBackend.create(); // The term outlasts the restart.
                 SyncService electing = SyncService.using(local);
                 SyncElections elections = SyncElections.using(electing);
@@ -98,16 +99,16 @@ class EventHandlerFaultsTest {
             assertThat(handler.whenProcessed(book(store, 2))).succeedsWithin(BOUND);
             redis.call("SAVE");
             Version lost = book(store, 3);
-            await().atMost(BOUND)
+            eventually()
                     .until(() -> HandlerCheckpoints.stored(service, "accounts", "mail")
                             .equals(lost));
 
             redis.kill();
             redis.start();
 
-            await().atMost(BOUND).ignoreExceptions().until(() -> store.version("a") == 2);
+            eventually().ignoreExceptions().until(() -> store.version("a") == 2);
             Version end = book(store, 4);
-            await().atMost(BOUND).until(() -> handler.status().state() == State.FAILED);
+            eventually().until(() -> handler.status().state() == State.FAILED);
             assertThat(handled).containsExactly(2L, 3L);
             handler.resumeAcceptingLoss();
             assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);

@@ -3,8 +3,9 @@ package io.distsync.backend.faults;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.event.Accounts.withIds;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.distsync.SyncService;
@@ -52,7 +53,6 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(240)
 class EventStoreFaultsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -189,7 +189,7 @@ class EventStoreFaultsTest {
                 .flatMap(writer -> writer.acknowledged.stream())
                 .sorted()
                 .toList();
-        Client reader = new Client(servers.openDirect(), BOUND);
+        Client reader = new Client(servers.openDirect(), CALL_TIMEOUT);
         assertThat(reader.store.version("own") + reader.store.version("shared")).isEqualTo(acknowledged.size());
         eventually().untilAsserted(() -> assertThat(List.copyOf(received)).isEqualTo(acknowledged));
         assertThat(projection.whenProcessed(reader.store.position())).succeedsWithin(BOUND);
@@ -208,7 +208,7 @@ class EventStoreFaultsTest {
     void killedOwners(Store.Kind mode) {
         Store servers = closing(mode.start(Durability.NONE));
         Processes processes = closing(new Processes());
-        Client client = new Client(servers.arguments(), BOUND);
+        Client client = new Client(servers.arguments(), CALL_TIMEOUT);
         long paused = processes.launch(ProjectionProcess.class, servers.arguments());
         awaitProjected(client);
         Writer writer = closing(new Writer(client, "a", Expected::version));
@@ -242,7 +242,7 @@ class EventStoreFaultsTest {
         RedisServer master = closing(RedisServer.start(Durability.NONE, "repl-diskless-sync-delay 0"));
         RedisServer replica = closing(RedisServer.start(Durability.NONE, "replicaof 127.0.0.1 " + master.port()));
         FaultProxy proxy = closing(FaultProxy.to(master.port()));
-        Client client = new Client(List.of(String.valueOf(proxy.port())), BOUND);
+        Client client = new Client(List.of(String.valueOf(proxy.port())), CALL_TIMEOUT);
         MemoryReadModel<Event, Long> memory =
                 MemoryReadModel.of(() -> 0L, (sum, event) -> sum + event.data().amount());
         Projection inMemory = client.store.projection("memory", memory).start(client.elections);
@@ -255,7 +255,7 @@ class EventStoreFaultsTest {
         eventually().until(() -> memory.state() == 11 && client.sum() == 11 && lost.equals(lastReceived.get()));
 
         master.kill();
-        Client other = new Client(List.of(String.valueOf(replica.port())), BOUND);
+        Client other = new Client(List.of(String.valueOf(replica.port())), CALL_TIMEOUT);
         assertThat(other.store
                         .append("a", Expected.version(1), booked(100))
                         .position()
@@ -284,7 +284,7 @@ class EventStoreFaultsTest {
     void busyStreamsHaveNoGapsAfterLostRepliesAndFailover() {
         RedisServer master = closing(RedisServer.start(Durability.NONE, "repl-diskless-sync-delay 0"));
         FaultProxy proxy = closing(FaultProxy.to(master.port()));
-        Client client = new Client(List.of(String.valueOf(proxy.port())), BOUND);
+        Client client = new Client(List.of(String.valueOf(proxy.port())), CALL_TIMEOUT);
         List<String> streams = List.of("a", "b", "c", "d");
         LongConsumer bookAll = amount -> client.gate.append(client.store, streams, stream -> booked(amount));
         LongStream.rangeClosed(1, 4).forEach(bookAll);
@@ -307,7 +307,7 @@ class EventStoreFaultsTest {
     @DisplayName("V5: a read model that has lost its last batch or its activation recovers without a further event")
     void readModelLosesWrites() {
         Client client = new Client(
-                closing(Servers.start(Servers.Mode.REDIS, Durability.NONE)).arguments(), BOUND);
+                closing(Servers.start(Servers.Mode.REDIS, Durability.NONE)).arguments(), CALL_TIMEOUT);
         Version end = fill(client.store, "a", 3);
         List<MapReadModel<Event, Long>> models = new ArrayList<>();
 
@@ -338,7 +338,7 @@ class EventStoreFaultsTest {
     @DisplayName("V7: Redis holds an event once, and after its erasure neither Redis nor Kafka holds its text")
     void erasure() {
         Servers servers = closing(Servers.start(Servers.Mode.KAFKA, Durability.NONE));
-        Client client = new Client(servers.arguments(), BOUND);
+        Client client = new Client(servers.arguments(), CALL_TIMEOUT);
         client.store.appendOnce(
                 "a",
                 Expected.any(),
@@ -368,9 +368,5 @@ class EventStoreFaultsTest {
                 .stream()
                         .map(key -> key + " " + redis.call("DUMP", key.toString()))
                         .collect(Collectors.joining());
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(20));
     }
 }

@@ -1,7 +1,8 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
@@ -37,9 +38,6 @@ final class FaultRun implements AutoCloseable {
      * Threads. Each worker has its own thread. Only the test thread controls the run. Every call takes a permit, which
      * limits the load and keeps the history small on fast machines.
      */
-
-    /** The limit for every wait. It is generous because build machines may be slow. */
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static final String LEDGER = "ledger";
     static final String SUMS = "sums";
@@ -179,16 +177,14 @@ final class FaultRun implements AutoCloseable {
 
     /** Waits until the nodes have taken more than the given number of turns, if the store has turns. */
     void awaitTurnAfter(long taken) {
-        await("the nodes take turns")
-                .atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually("the nodes take turns")
                 .until(() -> turns() > taken || nodes.get(0).backend().turns().isEmpty());
     }
 
     /** Waits for the given number of further acknowledged writes. */
     void awaitAcknowledged(int more) {
         long target = acknowledged() + more;
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> {
+        eventually().until(() -> {
             checkWorkers();
             return acknowledged() >= target;
         });
@@ -198,7 +194,7 @@ final class FaultRun implements AutoCloseable {
     void awaitEachNode(int more) {
         Map<Node, Long> target = new LinkedHashMap<>();
         nodes.forEach(node -> target.put(node, node.acknowledged() + more));
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> {
+        eventually().until(() -> {
             checkWorkers();
             return target.entrySet().stream().allMatch(each -> each.getKey().acknowledged() >= each.getValue());
         });
@@ -226,7 +222,7 @@ final class FaultRun implements AutoCloseable {
         permits.release(workerTasks.size());
         for (Future<?> each : workerTasks) {
             try {
-                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                each.get(BOUND.toSeconds(), TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 throw new AssertionError("a worker failed or is stuck", e);
             } catch (InterruptedException e) {
@@ -254,8 +250,7 @@ final class FaultRun implements AutoCloseable {
         nodes.forEach(node -> node.service().close());
         nodes.forEach(node -> node.backend().close());
         try {
-            await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(5))
+            eventually()
                     .untilAsserted(() -> assertThat(nodes)
                             .allSatisfy(node -> assertThat(node.proxy().connections())
                                     .as("connections left by " + node)

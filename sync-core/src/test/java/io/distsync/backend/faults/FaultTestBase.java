@@ -1,7 +1,8 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,10 +121,6 @@ abstract class FaultTestBase {
         eventually().until(() -> run.nodes().stream().allMatch(node -> node.resets() > 0));
     }
 
-    static ConditionFactory eventually() {
-        return await().atMost(FaultRun.TIMEOUT).pollInterval(Duration.ofMillis(5));
-    }
-
     static CompletableFuture<Void> after(Duration delay) {
         return CompletableFuture.runAsync(
                 () -> {}, CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS));
@@ -132,8 +128,7 @@ abstract class FaultTestBase {
 
     static void awaitOpen(CountDownLatch gate) {
         try {
-            assertThat(gate.await(FaultRun.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(gate.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

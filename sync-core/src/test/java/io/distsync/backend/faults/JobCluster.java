@@ -1,6 +1,7 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.JobNodeProcess.JSON;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -155,7 +156,9 @@ final class JobCluster implements AutoCloseable {
     }
 
     void await(String description, Callable<Boolean> condition) {
-        Deployment.eventually(description)
+        eventually(description)
+                .atMost(Deployment.PROCEDURE_TIMEOUT)
+                .pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))
                 .failFast(() -> assertThat(problems).as("failures of nodes").isEmpty())
                 .until(condition);

@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -154,7 +154,8 @@ public final class JobNodeProcess implements AutoCloseable {
     }
 
     private static void retry(Callable<Boolean> action) {
-        await().forever()
+        eventually()
+                .forever()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(50))
                 .pollInSameThread()

@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Change;
@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -39,8 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @ServerTest
 @FullBuildTest
 class KafkaCrashTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
@@ -69,8 +66,11 @@ class KafkaCrashTest {
                     survivor.follow(StalledCommitProcess.TOPIC, Version.ABSENT, Scope.entries(), received);
             killBetweenCommitAndSend();
 
-            eventually().untilAsserted(() -> assertThat(received.changes).hasSize(2));
             eventually()
+                    .pollInterval(Duration.ofMillis(50))
+                    .untilAsserted(() -> assertThat(received.changes).hasSize(2));
+            eventually()
+                    .pollInterval(Duration.ofMillis(50))
                     .untilAsserted(() -> assertThat(inKafka(received.changes)).containsExactly(true, true));
             assertThat(received.resets).isEmpty();
             subscription.close();
@@ -89,8 +89,11 @@ class KafkaCrashTest {
         assertThat(inKafka(committed)).as("records sent before the kill").containsExactly(false, false);
 
         try (SyncBackend later = backend()) {
-            eventually().untilAsserted(() -> assertThat(inKafka(committed)).containsExactly(true, true));
             eventually()
+                    .pollInterval(Duration.ofMillis(50))
+                    .untilAsserted(() -> assertThat(inKafka(committed)).containsExactly(true, true));
+            eventually()
+                    .pollInterval(Duration.ofMillis(50))
                     .untilAsserted(
                             () -> assertThat(redis.call("ZCARD", "outbox")).isEqualTo(0L));
             assertThat(StoreReader.get(later.read(StalledCommitProcess.TOPIC, Selection.first("", 10)))
@@ -132,10 +135,6 @@ class KafkaCrashTest {
             process.destroyForcibly().waitFor();
         }
         assertThat(process.exitValue()).isEqualTo(128 + 9);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50));
     }
 
     private static final class RecordingListener implements ChangeListener {

@@ -97,7 +97,7 @@ final class Load {
     void drain() throws InterruptedException {
         draining = true;
         threads.shutdown();
-        if (!threads.awaitTermination(Deployment.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!threads.awaitTermination(Deployment.PROCEDURE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("a call has outlasted its timeout");
         }
         own.close();

@@ -1,11 +1,13 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.LoadedNodeProcess.JSON;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
 import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.StateRecorder.Event;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +81,11 @@ final class LoadedNode {
     }
 
     void awaitExit() {
-        Deployment.eventually(id + " has ended").until(() -> !process.isAlive());
+        eventually(id + " has ended")
+                .atMost(Deployment.PROCEDURE_TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .pollInSameThread()
+                .until(() -> !process.isAlive());
     }
 
     /** Sends a command that must succeed, and returns its result. */
@@ -95,7 +101,7 @@ final class LoadedNode {
         reply = new CompletableFuture<>();
         processes.write(process.pid(), command);
         Report silence = new Report(process.pid(), "SILENCE", "-", "no reply");
-        Report report = reply.completeOnTimeout(silence, Deployment.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        Report report = reply.completeOnTimeout(silence, Deployment.PROCEDURE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         assertThat(report).as("the reply of %s to %s", id, command).isNotSameAs(silence);
         return report;

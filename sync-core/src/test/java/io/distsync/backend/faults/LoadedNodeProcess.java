@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -74,7 +74,8 @@ public final class LoadedNodeProcess {
     private Load startLoad(String name) {
         try {
             DistributedSync<Ledger> view = service.sync(Load.TOPIC);
-            await().forever()
+            eventually()
+                    .forever()
                     .pollInterval(Duration.ofMillis(20))
                     .dontCatchUncaughtExceptions()
                     .until(() -> store.isReady(backend, view));

@@ -1,6 +1,7 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.Processes.report;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
@@ -31,7 +32,6 @@ public final class LockHolderProcess {
     static final Topic<String> GUARDED =
             Topic.of("guarded", String.class).withRetention(TopicOptions.Retention.everything());
 
-    private static final Duration WAIT = Duration.ofSeconds(30);
     private static final int WRITES = 20;
     private static final String NO_TOKEN = "-";
 
@@ -57,7 +57,7 @@ public final class LockHolderProcess {
         while (true) {
             long begin = System.nanoTime();
             try {
-                Optional<LockGrant> grant = locks.tryLock(LOCK, WAIT, options);
+                Optional<LockGrant> grant = locks.tryLock(LOCK, BOUND, options);
                 long waitedMillis = (System.nanoTime() - begin) / 1_000_000;
                 grant.ifPresent(held -> writeAndRelease(held, guarded, waitedMillis));
             } catch (SyncException e) {
@@ -90,7 +90,7 @@ public final class LockHolderProcess {
         SyncMap<String> unguarded = service.map(Topic.of("unguarded", String.class));
         while (true) {
             try {
-                Optional<Permit> permit = semaphore.tryAcquire(WAIT);
+                Optional<Permit> permit = semaphore.tryAcquire(BOUND);
                 permit.ifPresent(held -> {
                     var unused = unguarded.put("", "written");
                     report("PERMIT", NO_TOKEN, held.release());

@@ -1,7 +1,8 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -32,9 +33,11 @@ import org.slf4j.LoggerFactory;
 @FullBuildTest
 class LockProcessTest {
 
+    /** Several JVMs start together. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
     private static final Logger log = LoggerFactory.getLogger(LockProcessTest.class);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int PROCESSES = 3;
     private static final int FAULTS = Integer.getInteger("sync.test.lock.faults", 8);
 
@@ -64,7 +67,7 @@ class LockProcessTest {
         for (int i = 0; i < PROCESSES; i++) {
             launch();
         }
-        await("the start of the first JVM").atMost(TIMEOUT.multipliedBy(4)).until(() -> !reports.isEmpty());
+        eventually("the start of the first JVM").atMost(START_TIMEOUT).until(() -> !reports.isEmpty());
         long longestHandOffNanos = 0;
         for (int i = 0; i < faults; i++) {
             Report holder = awaitHolderAfter(reports.size());
@@ -138,18 +141,17 @@ class LockProcessTest {
                 SyncLocks locks = SyncLocks.using(service);
                 SyncSemaphores semaphores = SyncSemaphores.using(service)) {
             SyncSemaphore semaphore = semaphores.semaphore(LockHolderProcess.SEMAPHORE, LockHolderProcess.PERMITS);
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(semaphore.availablePermits()).isEqualTo(LockHolderProcess.PERMITS));
             assertThat(semaphore.permits()).isEqualTo(LockHolderProcess.PERMITS);
-            assertThat(locks.tryLock(LockHolderProcess.LOCK, TIMEOUT)).isPresent();
+            assertThat(locks.tryLock(LockHolderProcess.LOCK, BOUND)).isPresent();
         }
     }
 
     /** Waits for a grant after the given number of reports, and returns the newest one. */
     private Report awaitHolderAfter(int skippedReports) {
-        return await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        return eventually()
                 .until(
                         () -> reports.stream()
                                 .skip(skippedReports)
@@ -160,8 +162,7 @@ class LockProcessTest {
     }
 
     private void awaitOtherHolder(Report holder) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually()
                 .until(() -> reports.stream()
                         .anyMatch(line -> line.event().equals("HELD")
                                 && line.pid() != holder.pid()
@@ -170,16 +171,14 @@ class LockProcessTest {
 
     /** Waits until any process holds the lock with a larger token, in any epoch. */
     private void awaitLaterGrant(Report holder) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually()
                 .until(() -> reports.stream()
                         .anyMatch(line ->
                                 line.event().equals("HELD") && line.subject().compareTo(holder.subject()) > 0));
     }
 
     private void awaitPermit(int skippedReports) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually()
                 .until(() -> reports.stream()
                         .skip(skippedReports)
                         .anyMatch(line ->
@@ -188,8 +187,7 @@ class LockProcessTest {
 
     /** Waits until a resumed process has finished its interrupted work and acquired the lock again. */
     private void awaitReacquired(Report holder) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually()
                 .until(() -> reports.stream()
                         .anyMatch(line -> line.event().equals("HELD")
                                 && line.pid() == holder.pid()
@@ -197,9 +195,7 @@ class LockProcessTest {
     }
 
     private static void awaitSince(long begin, Duration time) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> System.nanoTime() - begin > time.toNanos());
+        eventually().until(() -> System.nanoTime() - begin > time.toNanos());
     }
 
     private void launch() {

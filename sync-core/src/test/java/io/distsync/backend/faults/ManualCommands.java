@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.redis.RedisServer;
 import java.io.UncheckedIOException;
@@ -69,8 +69,8 @@ final class ManualCommands {
         }
 
         void repeat(RedisServer server, Predicate<String> done) {
-            await(line + " on " + server)
-                    .atMost(Deployment.PATIENCE)
+            eventually(line + " on " + server)
+                    .atMost(Deployment.PROCEDURE_TIMEOUT)
                     .ignoreException(UncheckedIOException.class)
                     .until(() -> String.valueOf(on(server)), done);
         }

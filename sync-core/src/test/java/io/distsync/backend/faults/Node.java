@@ -3,8 +3,7 @@ package io.distsync.backend.faults;
 import static io.distsync.backend.faults.FaultRun.LEDGER;
 import static io.distsync.backend.faults.FaultRun.MIXED;
 import static io.distsync.backend.faults.FaultRun.SUMS;
-import static io.distsync.backend.faults.FaultRun.TIMEOUT;
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
@@ -64,7 +63,7 @@ final class Node {
 
     /** Registers the listeners. Must run before the first write, so that the listeners receive every change. */
     void registerListeners() {
-        await().atMost(TIMEOUT).until(this::isCurrent);
+        eventually().until(this::isCurrent);
         handles.forEach((topic, handle) -> {
             List<StateRecorder> listening = List.of(
                     new StateRecorder(name + ", " + topic, true, () -> {}),

@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
@@ -370,9 +370,7 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
                         FaultProxy proxy = randomNode(run, random).proxy();
                         int faults = faults(run);
                         proxy.loseRepliesTo("EVALSHA", 1);
-                        await().atMost(FaultRun.TIMEOUT)
-                                .pollInterval(Duration.ofMillis(1))
-                                .until(() -> faults(run) > faults);
+                        eventually().pollInterval(Duration.ofMillis(1)).until(() -> faults(run) > faults);
                         redis(run).call("EVAL", DELETE_REQUEST_MEMORY, "0");
                         run.awaitAcknowledged(10);
                     }

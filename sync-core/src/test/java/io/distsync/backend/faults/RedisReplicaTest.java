@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.NothingLeftBehind;
@@ -18,7 +18,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.Map;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -30,6 +29,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 @ServerTest
 class RedisReplicaTest {
+
+    /** Shorter than the heartbeat interval, so that a heartbeat cannot end a wait. */
+    private static final Duration BEFORE_HEARTBEAT = Duration.ofSeconds(20);
 
     private static final Topic<Ledger> TOPIC = Topic.of("ledger", Ledger.class).withInitial(() -> Ledger.EMPTY);
     private static final Ledger KEPT = new Ledger("kept", Map.of());
@@ -82,10 +84,10 @@ class RedisReplicaTest {
             Versioned<Ledger> lost = service.send(TOPIC, LOST);
             assertThat(handle.versioned()).isEqualTo(lost);
             failOver();
-            eventually().until(() -> !handle.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> !handle.status().isCurrent());
             connect();
 
-            eventually().until(() -> handle.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> handle.status().isCurrent());
             assertThat(service.fetchLatest(TOPIC).orElseThrow().value()).isEqualTo(KEPT);
             assertThat(handle.get()).isEqualTo(KEPT);
         }
@@ -105,10 +107,10 @@ class RedisReplicaTest {
             map.commit(commit -> commit.put("a", LOST).put("b", LOST));
             assertThat(view.entries()).hasSize(2);
             failOver();
-            eventually().until(() -> !view.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> !view.status().isCurrent());
             connect();
 
-            eventually().until(() -> view.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> view.status().isCurrent());
             assertThat(view.entries()).hasSize(1);
             assertThat(view.get("a").orElseThrow().value()).isEqualTo(KEPT);
         }
@@ -127,11 +129,11 @@ class RedisReplicaTest {
 
             map.put("a", LOST);
             failOver();
-            eventually().until(() -> !view.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> !view.status().isCurrent());
             putOnOtherNode("c");
             connect();
 
-            eventually().until(() -> view.status().isCurrent());
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> view.status().isCurrent());
             assertThat(view.entries()).containsOnlyKeys("a", "c");
             assertThat(view.get("a").orElseThrow().value()).isEqualTo(KEPT);
         }
@@ -157,7 +159,7 @@ class RedisReplicaTest {
             Versioned<Ledger> after = service.optimisticUpdate(TOPIC, state -> state.plus("worker", "first"));
             assertThat(after.value()).isEqualTo(Ledger.EMPTY.plus("worker", "first"));
             assertThat(after.version().revision()).isEqualTo(1);
-            eventually().until(() -> handle.versioned().equals(after));
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> handle.versioned().equals(after));
         }
     }
 
@@ -185,9 +187,5 @@ class RedisReplicaTest {
         proxy.retarget(replica.port());
         proxy.release();
         proxy.refuse(false);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5));
     }
 }

@@ -1,7 +1,8 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.FeedStatus;
 import io.distsync.NothingLeftBehind;
@@ -31,7 +32,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,10 +56,9 @@ class RegistryProcessTest {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryProcessTest.class);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEASE = InstanceProcess.LEASE;
 
-    /** Several JVMs that start together on a busy machine can need more than {@link #TIMEOUT} before they connect. */
+    /** Several JVMs that start together on a busy machine can need more than a minute before they connect. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     /** The delay that a busy machine may add to a guaranteed time limit. */
@@ -109,7 +108,7 @@ class RegistryProcessTest {
         counters = InstanceProcess.counters(service);
         counts = JobCounts.shared(counters.leased(InstanceProcess.SERVICE));
         view = registry.instances(InstanceProcess.SERVICE);
-        assertThat(view.whenCurrent()).succeedsWithin(TIMEOUT);
+        assertThat(view.whenCurrent()).succeedsWithin(BOUND);
         view.onChange((before, now) -> snapshots.add(now));
     }
 
@@ -364,10 +363,6 @@ class RegistryProcessTest {
     }
 
     // --- observations ------------------------------------------------------------------------------------------------
-
-    private static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
-    }
 
     private static void awaitSince(long begin, Duration time) {
         eventually().until(() -> System.nanoTime() - begin > time.toNanos());

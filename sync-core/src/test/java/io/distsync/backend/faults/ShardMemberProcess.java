@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.Processes.report;
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -77,9 +77,7 @@ public final class ShardMemberProcess implements ShardListener {
             report(
                     "DONE",
                     "write-" + line,
-                    await().atMost(Duration.ofMinutes(1))
-                            .ignoreExceptions()
-                            .until(() -> write(shard), Objects::nonNull));
+                    eventually().ignoreExceptions().until(() -> write(shard), Objects::nonNull));
         }
     }
 

@@ -1,8 +1,9 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.ShardMemberProcess.COUNT;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.Servers.Mode;
@@ -10,7 +11,6 @@ import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @FullBuildTest
 class ShardProcessTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int ROUNDS = Integer.getInteger("sync.test.shards.rounds", 1);
 
     private final Processes processes = new Processes();
@@ -124,7 +123,7 @@ class ShardProcessTest {
             List<Report> before = awaitBalance();
             long victim = members.get(0);
             processes.write(victim, "hang");
-            processes.await(victim, "hang", TIMEOUT);
+            processes.await(victim, "hang", BOUND);
             launch();
             List<Report> after = awaitBalance();
             servers.kill();
@@ -145,16 +144,16 @@ class ShardProcessTest {
                     .allSatisfy(start -> {
                         processes.write(pid, start.subject());
                         assertThat(processes
-                                        .await(pid, "write-" + start.subject(), TIMEOUT)
+                                        .await(pid, "write-" + start.subject(), BOUND)
                                         .detail())
                                 .isEqualTo("false");
-                        await().atMost(TIMEOUT).until(() -> processes.count("STOPPED", start.subject()) == 1);
+                        eventually().until(() -> processes.count("STOPPED", start.subject()) == 1);
                     });
         }
 
         /** Waits until the members have equal shares, and returns the latest start of each shard. */
         private List<Report> awaitBalance() {
-            return await().atMost(TIMEOUT)
+            return eventually()
                     .until(
                             this::latestStarts,
                             starts -> members.stream()

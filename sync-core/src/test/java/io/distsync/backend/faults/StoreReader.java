@@ -1,5 +1,6 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Versioned;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 final class StoreReader {
 
     private static final int PAGE_SIZE = 1_000;
-    private static final int TIMEOUT_SECONDS = 60;
 
     private StoreReader() {}
 
@@ -59,7 +59,7 @@ final class StoreReader {
 
     static <T> T get(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

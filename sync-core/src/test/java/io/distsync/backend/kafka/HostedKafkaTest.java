@@ -1,6 +1,6 @@
 package io.distsync.backend.kafka;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -81,7 +81,7 @@ class HostedKafkaTest {
                         .build()) {
             var unused = service.sync(topic);
             service.send(topic, "x".repeat(maxPayloadBytes - 2));
-            await().atMost(Duration.ofMinutes(1)).until(() -> KafkaStore.delivered(node) > 0);
+            eventually().until(() -> KafkaStore.delivered(node) > 0);
             servers.awaitEmptyOutbox();
         }
     }

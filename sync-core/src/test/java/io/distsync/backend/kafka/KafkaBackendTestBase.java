@@ -1,8 +1,8 @@
 package io.distsync.backend.kafka;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.BackendInfo.Broadcast;
@@ -39,7 +39,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,8 +49,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A test base that gives each test class its own Redis and Kafka, and each test a connected backend and a new topic.
  */
 abstract class KafkaBackendTestBase {
-
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static KafkaStore store;
 
@@ -200,10 +197,6 @@ abstract class KafkaBackendTestBase {
 
     static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
     }
 
     static final class RecordingListener implements ChangeListener {

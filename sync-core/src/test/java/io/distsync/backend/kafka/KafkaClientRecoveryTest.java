@@ -1,7 +1,7 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -174,9 +173,5 @@ class KafkaClientRecoveryTest {
 
     private void increment() {
         service.optimisticUpdate(TOPIC, number -> number + 1);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(1));
     }
 }

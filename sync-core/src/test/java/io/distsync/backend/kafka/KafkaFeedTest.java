@@ -1,5 +1,7 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
@@ -204,7 +206,7 @@ class KafkaFeedTest extends KafkaBackendTestBase {
         return redis().withoutSweeps().scheduler(new Scheduler() {
             @Override
             public Cancellable schedule(Runnable task, Duration delay) {
-                return timers.schedule(task, delay.toMillis() < 500 ? delay : delay.plus(TIMEOUT));
+                return timers.schedule(task, delay.toMillis() < 500 ? delay : delay.plus(BOUND));
             }
 
             @Override

@@ -1,6 +1,6 @@
 package io.distsync.backend.kafka;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.RedisFixture;
@@ -52,7 +52,7 @@ final class KafkaFixture extends RedisFixture {
     @Override
     public void heal(SyncBackend client) {
         super.heal(client);
-        await().until(() -> client.info().unreachableSince() == null);
+        eventually().until(() -> client.info().unreachableSince() == null);
         healKafka();
     }
 

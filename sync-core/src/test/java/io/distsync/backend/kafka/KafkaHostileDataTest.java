@@ -1,8 +1,8 @@
 package io.distsync.backend.kafka;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -58,7 +58,9 @@ import org.slf4j.LoggerFactory;
 @FullBuildTest
 class KafkaHostileDataTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** Shorter than the heartbeat interval, so that a heartbeat cannot end a wait. */
+    private static final Duration BEFORE_HEARTBEAT = Duration.ofSeconds(30);
+
     private static final long SEED = 20_261_122;
     private static final String SHARED = "stream_shared";
 
@@ -261,7 +263,8 @@ class KafkaHostileDataTest {
                 store.on(redis().sweep(Duration.ofMillis(50))).build();
         opened.add(0, sweeping);
 
-        await().atMost(TIMEOUT)
+        eventually()
+                .atMost(BEFORE_HEARTBEAT)
                 .untilAsserted(
                         () -> assertThat(store.redis().call("ZCARD", "outbox")).isEqualTo(0L));
     }
@@ -275,13 +278,15 @@ class KafkaHostileDataTest {
                 RecordingSubscription.follow(nodes.get(1), topic, Scope.log()),
                 RecordingSubscription.follow(nodes.get(2), topic, Scope.keys(Set.of("k0", "k1", "k2", "never"))));
         opened.addAll(0, subscribers);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscribers).allMatch(RecordingSubscription::isCurrent));
+        eventually()
+                .atMost(BEFORE_HEARTBEAT)
+                .untilAsserted(() -> assertThat(subscribers).allMatch(RecordingSubscription::isCurrent));
         return subscribers;
     }
 
     /** Asserts that new commits still arrive through Kafka, and that all log lines are short and printable. */
     private void assertFeedStillWorks(List<RecordingSubscription> subscribers) {
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        eventually().atMost(BEFORE_HEARTBEAT).untilAsserted(() -> {
             List<Long> before = nodes.stream().map(KafkaStore::delivered).toList();
             commit();
             awaitAllDelivered(subscribers);
@@ -296,7 +301,7 @@ class KafkaHostileDataTest {
     }
 
     private void awaitAllDelivered(List<RecordingSubscription> subscribers) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertAllDelivered(subscribers));
+        eventually().atMost(BEFORE_HEARTBEAT).untilAsserted(() -> assertAllDelivered(subscribers));
     }
 
     private void assertAllDelivered(List<RecordingSubscription> subscribers) {

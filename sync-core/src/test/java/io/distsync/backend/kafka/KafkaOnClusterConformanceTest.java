@@ -1,7 +1,7 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.BackendFixture;
@@ -17,7 +17,6 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,7 +58,7 @@ class KafkaOnClusterConformanceTest extends SyncBackendConformance {
     private static void awaitEmptyOutbox() {
         SyncBackend last = connected(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", 0)));
         try {
-            await().atMost(Duration.ofSeconds(30))
+            eventually()
                     .untilAsserted(() -> assertThat(cluster.masters())
                             .allSatisfy(master -> assertThat(outboxes(master)).isEmpty()));
         } finally {

@@ -2,6 +2,8 @@ package io.distsync.backend.kafka;
 
 import static io.distsync.backend.Answers.answer;
 import static io.distsync.backend.Mutation.put;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -226,11 +228,11 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
             for (int i = 0; i < writes.size(); i++) {
                 if (i == 4) {
                     assertThat(writes.get(i))
-                            .failsWithin(TIMEOUT)
+                            .failsWithin(BOUND)
                             .withThrowableThat()
                             .withMessageContaining("100002 bytes");
                 } else {
-                    assertThat(writes.get(i)).succeedsWithin(TIMEOUT);
+                    assertThat(writes.get(i)).succeedsWithin(BOUND);
                 }
             }
         }

@@ -1,6 +1,6 @@
 package io.distsync.backend.kafka;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.Shared;
 import io.distsync.backend.Change;
@@ -17,7 +17,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,6 @@ final class KafkaStore implements AutoCloseable {
     /** The instance for tests that neither stop nor configure the servers. */
     static final Shared<KafkaStore> SHARED = new Shared<>(() -> new KafkaStore(Durability.NONE));
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String PROBE_TOPIC = "anything";
 
     /** Shortens the default of 500 ms, which every consumer would wait for on close. */
@@ -86,8 +84,7 @@ final class KafkaStore implements AutoCloseable {
      */
     static void awaitFeed(KafkaSyncBackend backend) {
         Subscription unused = backend.follow(PROBE_TOPIC, Version.ABSENT, Scope.log(), new NoOpListener());
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(2))
+        eventually()
                 .until(() -> backend.broadcaster().brings(PROBE_TOPIC)
                         && backend.broadcaster().isAble());
     }

@@ -1,6 +1,8 @@
 package io.distsync.backend.kafka;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +65,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
     void commitBecomesConsecutiveRecordsInOnePartition() throws Exception {
         backend.close(); // it could send overdue commits from the outbox to the wrong Kafka topic
         KafkaSyncBackend own = connected(builder().topics(Set.of(topic)));
-        assertThat(own.awaitTopics(TIMEOUT)).isNull();
+        assertThat(own.awaitTopics(BOUND)).isNull();
         eventually().until(() -> own.broadcaster().isAble());
         List<Change> first = commit(own, Mutation.put("a", text("1")), Mutation.put("b", text("2")));
         List<Change> second = commit(own, Mutation.delete("a"), Mutation.add("n", 5));
@@ -95,7 +97,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     @Test
     void onlyDeclaredTopicsHaveATopicOfTheirOwn() throws Exception {
-        build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT);
+        build(builder().topics(Set.of(topic))).awaitTopics(BOUND);
         commit(backend, Mutation.put("a", text("1")));
 
         awaitRecords("stream_shared", 1);
@@ -189,7 +191,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     @Test
     void commitWaitsForTheBrokerIfConfigured() throws Exception {
-        KafkaSyncBackend waiting = connected(builder().waitForBroker(TIMEOUT));
+        KafkaSyncBackend waiting = connected(builder().waitForBroker(BOUND));
         for (int i = 1; i <= 20; i++) {
             commit(waiting, Mutation.put("a", text("" + i)));
             assertThat(records("stream_shared"))
@@ -299,7 +301,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                     null,
                     target -> {});
             targets.start();
-            targets.firstInspection().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
             Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 

@@ -1,5 +1,7 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
@@ -36,7 +38,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void compactedTopicIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("cleanup.policy", "compact"));
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT))
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND))
                 .contains(TopicNames.escaped(topic))
                 .contains("cleanup.policy is 'compact', but must be 'delete'");
     }
@@ -48,7 +50,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
         KafkaSyncBackend rejecting = build(builder().topics(Set.of(topic)).createTopics(false));
 
-        assertThat(rejecting.awaitTopics(TIMEOUT)).contains("max.message.bytes is 1000, but must be at least");
+        assertThat(rejecting.awaitTopics(BOUND)).contains("max.message.bytes is 1000, but must be at least");
         assertThat(broadcast(rejecting).problem()).contains("max.message.bytes");
         assertThat(commit(rejecting, Mutation.put("a", text("1"))))
                 .as("commits still succeed")
@@ -62,7 +64,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
                 "stream_" + TopicNames.escaped(topic),
                 Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT))
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND))
                 .contains("min.insync.replicas is 2, but it has 1 replicas");
     }
 
@@ -73,7 +75,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         create(own, Map.of());
         assertThat(setting(own, "max.message.bytes")).isEqualTo("1048588");
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT)).isNull();
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND)).isNull();
 
         eventually()
                 .untilAsserted(() -> assertThat(setting(own, "max.message.bytes"))
@@ -86,11 +88,11 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         String underscore = topic + "_eu";
         KafkaSyncBackend both = build(builder().topics(Set.of(dot, underscore)));
 
-        assertThat(both.awaitTopics(TIMEOUT)).isNull();
+        assertThat(both.awaitTopics(BOUND)).isNull();
 
         for (String each : List.of(dot, underscore)) {
             assertThat(both.broadcaster().send(each, List.of(change(1))))
-                    .succeedsWithin(TIMEOUT)
+                    .succeedsWithin(BOUND)
                     .isEqualTo(true);
         }
         try (Admin admin = admin()) {
@@ -105,10 +107,10 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void existingTopicKeepsItsNameOnCollision() throws Exception {
         String dot = topic + ".eu";
         String underscore = topic + "_eu";
-        assertThat(build(builder().topics(Set.of(underscore))).awaitTopics(TIMEOUT))
+        assertThat(build(builder().topics(Set.of(underscore))).awaitTopics(BOUND))
                 .isNull();
 
-        assertThat(build(builder().topics(Set.of(dot, underscore))).awaitTopics(TIMEOUT))
+        assertThat(build(builder().topics(Set.of(dot, underscore))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -120,9 +122,9 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void prefixesThatDifferInDotsAndUnderscoresDoNotCollide() throws Exception {
-        assertThat(build(isolated("point.")).awaitTopics(TIMEOUT)).isNull();
-        assertThat(build(isolated("point_")).awaitTopics(TIMEOUT)).isNull();
-        assertThat(build(isolated("point_")).awaitTopics(TIMEOUT)).as("again").isNull();
+        assertThat(build(isolated("point.")).awaitTopics(BOUND)).isNull();
+        assertThat(build(isolated("point_")).awaitTopics(BOUND)).isNull();
+        assertThat(build(isolated("point_")).awaitTopics(BOUND)).as("again").isNull();
 
         try (Admin admin = admin()) {
             assertThat(admin.listTopics().names().get())
@@ -134,9 +136,9 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void equalConcatenationsOfPrefixAndTopicGetSeparateKafkaTopics() throws Exception {
-        assertThat(build(isolated("run:").topics(Set.of("stream_x"))).awaitTopics(TIMEOUT))
+        assertThat(build(isolated("run:").topics(Set.of("stream_x"))).awaitTopics(BOUND))
                 .isNull();
-        assertThat(build(isolated("run:stream_").topics(Set.of("x"))).awaitTopics(TIMEOUT))
+        assertThat(build(isolated("run:stream_").topics(Set.of("x"))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -152,7 +154,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         create("old_stream_stream_shared", Map.of());
         create("old_stream_stream_x", Map.of());
 
-        assertThat(build(isolated("old_stream_").topics(Set.of("x"))).awaitTopics(TIMEOUT))
+        assertThat(build(isolated("old_stream_").topics(Set.of("x"))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -169,7 +171,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
             KafkaSyncBackend rejecting =
                     build(KafkaSyncBackend.builder(large, Map.of("bootstrap.servers", small.bootstrapServers())));
 
-            assertThat(rejecting.awaitTopics(TIMEOUT))
+            assertThat(rejecting.awaitTopics(BOUND))
                     .contains("requests of at most 2000000 bytes (socket.request.max.bytes)")
                     .contains("must take 4016384");
             rejecting.close();
@@ -178,7 +180,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void missingTopicIsRejectedIfCreationIsDisabled() throws Exception {
-        assertThat(build(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(TIMEOUT))
+        assertThat(build(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(BOUND))
                 .contains(TopicNames.escaped(topic))
                 .contains("does not exist");
     }
@@ -188,10 +190,10 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         for (int i = 0; i < 5; i++) {
             String fresh = topic + i;
             KafkaSyncBackend own = build(builder().topics(Set.of(fresh)));
-            assertThat(own.awaitTopics(TIMEOUT)).isNull();
+            assertThat(own.awaitTopics(BOUND)).isNull();
             assertThat(own.broadcaster().send(fresh, List.of(change(1))))
                     .as("acknowledged by the broker")
-                    .succeedsWithin(TIMEOUT)
+                    .succeedsWithin(BOUND)
                     .isEqualTo(true);
             own.close();
         }
@@ -206,7 +208,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
                         .partitions(4)
                         .replicationFactor(1)
                         .retention(Duration.ofDays(30)))
-                .awaitTopics(TIMEOUT);
+                .awaitTopics(BOUND);
 
         try (Admin admin = admin()) {
             var described = admin.describeTopics(List.of("made_x3A_stream_shared", "made_x3A_stream_own"))

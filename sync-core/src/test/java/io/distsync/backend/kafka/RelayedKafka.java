@@ -1,7 +1,7 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.redis.RedisFixture;
 import io.distsync.backend.redis.RedisSyncBackend;
@@ -67,7 +67,7 @@ final class RelayedKafka implements AutoCloseable {
 
     /** Waits until Kafka has confirmed every commit. */
     void awaitEmptyOutbox() {
-        await().atMost(Duration.ofMinutes(1))
+        eventually()
                 .untilAsserted(() -> assertThat(redis.call("ZCARD", "outbox")).isEqualTo(0L));
     }
 

@@ -1,7 +1,7 @@
 package io.distsync.backend.local;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,8 +63,9 @@ class LocalTransactionFairnessTest {
     @Test
     void renewalIsNotStarved() {
         List<Lease> leases = List.of(new Lease(COUNT.name(), "key", "id"));
-        assertOvertakenRarely(() -> poll().until(
-                        () -> !backend.keepAlive(leases).toCompletableFuture().isCompletedExceptionally()));
+        assertOvertakenRarely(() -> eventually()
+                .pollInSameThread()
+                .until(() -> !backend.keepAlive(leases).toCompletableFuture().isCompletedExceptionally()));
     }
 
     @Test
@@ -91,7 +91,7 @@ class LocalTransactionFairnessTest {
 
     private void awaitTransactions() {
         int target = transactions.get() + 3;
-        poll().until(() -> transactions.get() >= target);
+        eventually().pollInSameThread().until(() -> transactions.get() >= target);
     }
 
     private void updateInTransaction() {
@@ -107,12 +107,5 @@ class LocalTransactionFairnessTest {
     private static int incrementSlowly(int count) {
         LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
         return count + 1;
-    }
-
-    private static ConditionFactory poll() {
-        return await().atMost(Duration.ofSeconds(30))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .pollInSameThread();
     }
 }

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Change;
@@ -33,8 +33,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A base class with a server that keeps its data across restarts, a backend, and methods that commit to topic "t". */
 abstract class DurableRedisTestCase {
-
-    static final Duration BOUND = Duration.ofSeconds(30);
 
     static RedisServer server;
     static RedisClient driver;
@@ -82,10 +80,7 @@ abstract class DurableRedisTestCase {
     }
 
     void awaitReconnect() {
-        await().atMost(BOUND)
-                .pollInterval(Duration.ofMillis(5))
-                .ignoreExceptions()
-                .until(() -> head() != null);
+        eventually().ignoreExceptions().until(() -> head() != null);
     }
 
     Version head() {

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Nodes that increment one counter, watch it and compete for one lock while a test changes the servers. */
 final class FailoverLoad implements AutoCloseable {
 
-    static final Duration BOUND = Duration.ofSeconds(90);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
 
     record Count(long value) {}
 
@@ -53,13 +53,13 @@ final class FailoverLoad implements AutoCloseable {
         int grants = tokens.size();
         for (Node node : nodes) {
             long before = node.updates.get();
-            await().atMost(BOUND).until(() -> node.updates.get() >= before + 10);
+            eventually().until(() -> node.updates.get() >= before + 10);
         }
-        await().atMost(BOUND).until(() -> tokens.size() >= grants + 2);
+        eventually().until(() -> tokens.size() >= grants + 2);
     }
 
     void awaitOutageOfAllNodes() {
-        await().atMost(BOUND)
+        eventually()
                 .until(() -> nodes.stream().allMatch(node -> node.backend.info().unreachableSince() != null));
     }
 
@@ -77,14 +77,13 @@ final class FailoverLoad implements AutoCloseable {
                 .isBetween(acknowledged.get(), acknowledged.get() + unknown.get());
         assertThat(violations).isEmpty();
         for (Node node : nodes) {
-            await().atMost(BOUND).until(() -> node.view.get().value() == stored);
+            eventually().until(() -> node.view.get().value() == stored);
         }
     }
 
     private void stop() {
         stopped = true;
-        nodes.forEach(
-                node -> await().atMost(BOUND).until(() -> node.threads.stream().noneMatch(Thread::isAlive)));
+        nodes.forEach(node -> eventually().until(() -> node.threads.stream().noneMatch(Thread::isAlive)));
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.CasResult;
@@ -51,8 +52,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the backend on imitations of hosted services. */
 @ServerTest
 class HostedRedisTest extends RedisTestCase {
-
-    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<RedisServer> shards = new ArrayList<>();
@@ -127,9 +126,7 @@ class HostedRedisTest extends RedisTestCase {
                 .version()
                 .epoch();
 
-        await().atMost(BOUND)
-                .pollInterval(Duration.ofMillis(500))
-                .until(() -> answer(admin.readEpochFloor()) > dropped);
+        eventually().pollInterval(Duration.ofMillis(500)).until(() -> answer(admin.readEpochFloor()) > dropped);
         shards.forEach(shard -> assertThat(shard.call("INFO", "commandstats"))
                 .asString()
                 .doesNotContainPattern("cmdstat_get:calls=\\d{4}"));
@@ -226,7 +223,7 @@ class HostedRedisTest extends RedisTestCase {
         shards.get(0).kill();
         shards.get(0).start();
 
-        await().atMost(BOUND).until(view::get, "saved"::equals);
+        eventually().until(view::get, "saved"::equals);
         assertThat(node.optimisticUpdate(topic, text -> text + " again").value())
                 .isEqualTo("saved again");
         assertThat(view.get()).isEqualTo("saved again");
@@ -266,7 +263,7 @@ class HostedRedisTest extends RedisTestCase {
 
     private static void assertRejected(RedisSyncBackend.Builder builder, String reason) {
         try (SyncBackend backend = builder.build()) {
-            await().atMost(BOUND)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(backend.info().details().get("problem")).contains(reason));
             assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))

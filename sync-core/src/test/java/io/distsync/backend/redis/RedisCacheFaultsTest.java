@@ -1,5 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Shared;
@@ -34,8 +36,6 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -153,7 +153,7 @@ class RedisCacheFaultsTest {
             running = false; // later writes would repair the stale entries of the last fault
             threads.shutdown();
         }
-        work.forEach(each -> assertThat(each).succeedsWithin(Duration.ofSeconds(60)));
+        work.forEach(each -> assertThat(each).succeedsWithin(BOUND));
         awaitMode(nodes, CacheMode.NORMAL);
 
         eventually()
@@ -215,10 +215,6 @@ class RedisCacheFaultsTest {
 
     private static void awaitMode(List<Node> nodes, CacheMode mode) {
         nodes.forEach(node -> eventually().until(() -> node.cache.mode() == mode));
-    }
-
-    private static ConditionFactory eventually() {
-        return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(10));
     }
 
     /** Shapes the workload. No assertion depends on the duration. */

@@ -1,5 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.internal.connection.ServerInfo;
 import io.distsync.cache.CacheFixture;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import org.awaitility.Awaitility;
 
 /**
  * A cache fixture on real servers that no other test class uses. Each node has its own Redis user, so the fixture can
@@ -104,11 +105,7 @@ public final class RedisCacheFixture implements CacheFixture {
         return () -> {
             servers.forEach(RedisServer::kill);
             servers.forEach(RedisServer::start);
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(10))
-                    .ignoreExceptions()
-                    .until(this::isServing);
+            eventually().ignoreExceptions().until(this::isServing);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class RedisCacheFloorsTest {
     @BeforeEach
     void connect() {
         caches.cache("any", String.class);
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> caches.mode() == CacheMode.NORMAL);
+        eventually().until(() -> caches.mode() == CacheMode.NORMAL);
     }
 
     @AfterEach

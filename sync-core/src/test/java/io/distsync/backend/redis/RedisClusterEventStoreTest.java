@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.fill;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,7 +22,6 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -33,8 +33,6 @@ import org.junit.jupiter.api.Timeout;
 @FullBuildTest
 @Timeout(180)
 class RedisClusterEventStoreTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(60);
 
     @Test
     @DisplayName("V8: appends and a projection continue after the slot of a large event store has moved")

@@ -1,8 +1,9 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.FailoverLoad.BOUND;
+import static io.distsync.backend.redis.FailoverLoad.CALL_TIMEOUT;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @FullBuildTest
 class RedisClusterFailoverTest {
 
+    private static final Duration FAILOVER_ATTEMPT = Duration.ofSeconds(7);
+
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
@@ -50,7 +53,7 @@ class RedisClusterFailoverTest {
         primary.call("CONFIG", "SET", "repl-diskless-sync-delay", "0", "cluster-node-timeout", "15000");
         replica.call("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
         String id = String.valueOf(primary.call("CLUSTER", "MYID"));
-        await().atMost(BOUND).ignoreExceptions().until(() -> "OK".equals(replica.call("CLUSTER", "REPLICATE", id)));
+        eventually().ignoreExceptions().until(() -> "OK".equals(replica.call("CLUSTER", "REPLICATE", id)));
         awaitRoles(primary, replica);
     }
 
@@ -82,12 +85,12 @@ class RedisClusterFailoverTest {
     @Test
     void callThatWaitsForTheReplacedPrimaryMayBeRetried() {
         try (SyncBackend backend = RedisSyncBackend.builder(driver, seed)
-                .connectTimeout(BOUND)
+                .connectTimeout(CALL_TIMEOUT)
                 .heartbeat(Duration.ofMillis(500))
                 .build()) {
-            await().atMost(BOUND).until(() -> backend.info().unreachableSince() == null);
+            eventually().until(() -> backend.info().unreachableSince() == null);
             primary.pause();
-            await().atMost(BOUND).until(() -> backend.info().unreachableSince() != null);
+            eventually().until(() -> backend.info().unreachableSince() != null);
             CompletionStage<?> waiting = backend.read("t", Selection.none());
 
             replica.call("CLUSTER", "FAILOVER", "TAKEOVER");
@@ -96,17 +99,17 @@ class RedisClusterFailoverTest {
                     .failsWithin(BOUND)
                     .withThrowableThat()
                     .withCauseInstanceOf(BackendUnavailableException.class);
-            await().atMost(BOUND).until(() -> backend.info().unreachableSince() == null);
+            eventually().until(() -> backend.info().unreachableSince() == null);
             assertThat(backend.read("t", Selection.none())).succeedsWithin(BOUND);
         }
     }
 
     /** Repeats the command as the runbook says, because Redis abandons a failover after five seconds. */
     private static void promote(RedisServer replica) {
-        await().atMost(BOUND).ignoreException(ConditionTimeoutException.class).untilAsserted(() -> {
+        eventually().ignoreException(ConditionTimeoutException.class).untilAsserted(() -> {
             if (!isPrimary(replica)) {
                 replica.call("CLUSTER", "FAILOVER");
-                await().atMost(Duration.ofSeconds(7)).until(() -> isPrimary(replica));
+                eventually().atMost(FAILOVER_ATTEMPT).until(() -> isPrimary(replica));
             }
         });
     }
@@ -116,7 +119,7 @@ class RedisClusterFailoverTest {
     }
 
     private static void awaitRoles(RedisServer primary, RedisServer replica) {
-        await().atMost(BOUND).ignoreExceptions().untilAsserted(() -> {
+        eventually().ignoreExceptions().untilAsserted(() -> {
             assertThat(String.valueOf(replica.call("INFO", "replication"))).contains("master_link_status:up");
             assertThat(String.valueOf(replica.call("CLUSTER", "INFO"))).contains("cluster_state:ok");
             assertThat(String.valueOf(primary.call("CLUSTER", "NODES"))).contains("myself,master", " slave ");

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
@@ -20,7 +20,6 @@ import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @ServerTest
 @FullBuildTest
 class RedisClusterListingTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(30);
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
@@ -149,7 +146,7 @@ class RedisClusterListingTest {
 
     /** Repeats a page that fails until the backend knows the new slot map. */
     private static Set<String> rest(Listing listing) {
-        return await().atMost(BOUND)
+        return eventually()
                 .ignoreException(BackendUnavailableException.class)
                 .until(listing::readRest, Objects::nonNull);
     }

@@ -1,9 +1,10 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
@@ -52,8 +53,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @ServerTest
 @FullBuildTest
 class RedisClusterTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private static RedisCluster cluster;
     private static RedisClusterClient driver;
@@ -105,7 +104,7 @@ class RedisClusterTest {
     /** Tries with new keys until the node has subscribed at the server of the topic. */
     private static void awaitHandover(SyncBackend backend, String topic) {
         Turns turns = backend.turns().orElseThrow();
-        await().atMost(BOUND).ignoreExceptions().until(() -> {
+        eventually().ignoreExceptions().until(() -> {
             RequestId holder = new RequestId(ThreadLocalRandom.current().nextLong(), 1);
             String key = holder.toString();
             answer(turns.request(new Turns.Place(topic, holder, List.of(key))));
@@ -127,7 +126,7 @@ class RedisClusterTest {
         try (SyncBackend backend = open();
                 RecordingSubscription recorder = RecordingSubscription.follow(backend, topic, Scope.entries())) {
             Committed before = add(backend, topic, 1, Version.ABSENT);
-            await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
+            eventually().until(() -> before.head().equals(recorder.position()));
 
             SlotMigration migration = new SlotMigration(cluster, SlotHash.getSlot(topic));
             migration.begin();
@@ -135,11 +134,11 @@ class RedisClusterTest {
             Committed after = add(backend, topic, 2, before.head());
 
             assertThat(after.head().revision()).isEqualTo(2);
-            await().atMost(BOUND).until(() -> after.head().equals(recorder.position()));
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(() -> after.head().equals(recorder.position()));
+            eventually().until(recorder::isCurrent);
             assertThat(recorder.resets()).isZero();
             Committed live = add(backend, topic, 3, after.head());
-            await().atMost(BOUND).until(() -> live.head().equals(recorder.position()));
+            eventually().until(() -> live.head().equals(recorder.position()));
         }
     }
 
@@ -147,12 +146,12 @@ class RedisClusterTest {
     @DisplayName("B61: the clock is readable while any one primary is down")
     void clockIsReadableWithoutAnyOnePrimary() {
         try (SyncBackend backend = open()) {
-            await().atMost(BOUND).until(() -> backend.info().unreachableSince() == null);
+            eventually().until(() -> backend.info().unreachableSince() == null);
             for (RedisServer primary : cluster.masters()) {
                 primary.kill();
                 try {
                     Instant before = Instant.now();
-                    Optional<Instant> reading = await().atMost(BOUND)
+                    Optional<Instant> reading = eventually()
                             .ignoreExceptionsInstanceOf(BackendUnavailableException.class)
                             .until(() -> answer(backend.readClock()), result -> true);
 
@@ -181,7 +180,7 @@ class RedisClusterTest {
             for (int i = 0; i < topics.size(); i++) {
                 Version head = add(backend, topics.get(i), 2, Version.ABSENT).head();
                 RecordingSubscription recorder = all.get(i);
-                await().atMost(BOUND).until(() -> head.equals(recorder.position()));
+                eventually().until(() -> head.equals(recorder.position()));
                 assertThat(recorder.resets()).isZero();
             }
             all.forEach(RecordingSubscription::close);
@@ -202,7 +201,7 @@ class RedisClusterTest {
             leaseIn(topics); // the writing node closes, so the remaining node must sweep
 
             for (RecordingSubscription recorder : all) {
-                await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+                eventually().until(() -> recorder.changes().size() == 2);
                 assertThat(recorder.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
                 recorder.close();
             }
@@ -217,7 +216,7 @@ class RedisClusterTest {
 
         assertLeasesExpire("leased-beside-garbage-");
 
-        await().atMost(BOUND)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(master.call("SISMEMBER", "slots", "garbage")).isEqualTo(0L));
     }
@@ -240,7 +239,9 @@ class RedisClusterTest {
                     .toList();
             topics.forEach(topic -> commitWithRetries(backend, leased(topic, Duration.ofSeconds(3))));
 
-            await().atMost(Duration.ofSeconds(8))
+            Duration beforeOneRotation = Duration.ofSeconds(8);
+            eventually()
+                    .atMost(beforeOneRotation)
                     .until(() -> followers.stream()
                             .allMatch(recorder -> recorder.changes().size() == 2));
             followers.forEach(RecordingSubscription::close);
@@ -282,9 +283,9 @@ class RedisClusterTest {
                             .prefix("shop:")
                             .build();
                     RecordingSubscription recorder = RecordingSubscription.follow(backend, "allowed", Scope.log())) {
-                await().atMost(BOUND).until(recorder::isCurrent);
+                eventually().until(recorder::isCurrent);
                 commitWithRetries(backend, leased("allowed", Duration.ofSeconds(1)));
-                await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+                eventually().until(() -> recorder.changes().size() == 2);
 
                 cluster.masters().forEach(master -> RedisServerCheckTest.grant(master, rule + " -ssubscribe"));
                 try (SyncBackend refused =
@@ -317,7 +318,7 @@ class RedisClusterTest {
     }
 
     private static Committed commitWithRetries(SyncBackend backend, Commit commit) {
-        CommitResult result = await().atMost(BOUND)
+        CommitResult result = eventually()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Commit;
@@ -59,13 +59,11 @@ class RedisConfirmationsTest extends DurableRedisTestCase {
                     .hasMessageContaining("0 of 1 replicas");
 
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
-            await().atMost(BOUND)
+            eventually()
                     .until(() ->
                             String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
 
-            await().atMost(BOUND)
-                    .ignoreExceptions()
-                    .until(() -> answer(replicated.commit(commit)) instanceof Committed);
+            eventually().ignoreExceptions().until(() -> answer(replicated.commit(commit)) instanceof Committed);
             assertThat(replica.call("HGET", "kv:{t}", "pn")).isEqualTo("1");
         }
     }
@@ -98,14 +96,14 @@ class RedisConfirmationsTest extends DurableRedisTestCase {
     void brokenConnectionLeavesTheCommitUnknownAndIsReplaced() {
         try (SyncBackend replicated = withLongReplicaTimeout().build()) {
             CompletionStage<CommitResult> commit = replicated.commit(addition(0));
-            await().atMost(BOUND).until(() -> blockedClientId() != null);
+            eventually().until(() -> blockedClientId() != null);
             server.call("CLIENT", "KILL", "ID", Objects.requireNonNull(blockedClientId()));
 
             assertThatThrownBy(() -> answer(commit))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("replicas");
             CompletionStage<CommitResult> repeat =
-                    await().atMost(BOUND).until(() -> replicated.commit(addition(0)), it -> blockedClientId() != null);
+                    eventually().until(() -> replicated.commit(addition(0)), it -> blockedClientId() != null);
             assertThat(repeat.toCompletableFuture()).isNotDone();
         }
     }

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.Shared;
@@ -43,7 +43,6 @@ class RedisConnectTest {
     @RegisterExtension
     static final Shared<RedisStore> STORE = RedisStore.SHARED;
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(40);
     private static final Duration LONGER = Duration.ofMillis(120);
 
@@ -87,7 +86,7 @@ class RedisConnectTest {
                         .heartbeat(Duration.ofMillis(300))
                         .build();
                 RecordingSubscription recorder = RecordingSubscription.follow(backend, "connect", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             proxy.delay(LONGER);
 
             for (int i = 0; i < 6; i++) { // for longer than two heartbeats

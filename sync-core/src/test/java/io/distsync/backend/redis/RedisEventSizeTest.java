@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.event.Accounts.booked;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.event.Accounts;
@@ -49,7 +49,7 @@ class RedisEventSizeTest {
             for (int i = 0; i < COMMITS; i++) {
                 gate.append(store, names, stream -> booked(1));
             }
-            long estimate = await().until(store::bytes, bytes -> bytes > 0);
+            long estimate = eventually().until(store::bytes, bytes -> bytes > 0);
 
             assertThat(estimate).isCloseTo(memory(server, "kv") + memory(server, "keys"), withinPercentage(15));
         }
@@ -74,7 +74,7 @@ class RedisEventSizeTest {
                 }
             }
             store.trim(store.position());
-            long estimate = await().until(store::bytes, bytes -> bytes > 0);
+            long estimate = eventually().until(store::bytes, bytes -> bytes > 0);
 
             assertThat(estimate).isCloseTo(memory(server, "kv") + memory(server, "keys"), withinPercentage(25));
         }

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -37,8 +37,7 @@ class RedisFirstReadTest {
                 ServiceView view = registry.instances("orders");
                 Thread reader = new Thread(view::all);
                 reader.start();
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> reader.getState() == Thread.State.TIMED_WAITING && proxy.connections() > 0);
+                eventually().until(() -> reader.getState() == Thread.State.TIMED_WAITING && proxy.connections() > 0);
 
                 if (!connects) {
                     proxy.refuse(true);

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
@@ -37,8 +37,6 @@ public class RedisFixture implements BackendFixture {
 
     private static final String REFUSE = "test:refuse";
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
-    private static final Duration BOUND = Duration.ofSeconds(20);
-    private static final Duration POLL = Duration.ofMillis(2);
     private static final Duration SWEEP = Duration.ofMillis(50);
     private static final Duration SECOND_LOOK = Duration.ofSeconds(15); // exceeds the longest reconnect time
 
@@ -147,8 +145,7 @@ public class RedisFixture implements BackendFixture {
     @Override
     public void advance(Duration time) {
         String now = String.valueOf(server.call("INCRBY", NOW, String.valueOf(time.toMillis())));
-        await().atMost(BOUND)
-                .pollInterval(POLL)
+        eventually()
                 .untilAsserted(() -> assertThat(server.call("ZCOUNT", "due", "-inf", now))
                         .as("due topics")
                         .isEqualTo(0L));
@@ -174,7 +171,7 @@ public class RedisFixture implements BackendFixture {
 
     /** Waits until the client has reconnected, so that the reconnect does not affect the test. */
     private static void awaitReconnect(SyncBackend client) {
-        await().atMost(BOUND).pollInterval(POLL).ignoreExceptions().until(() -> {
+        eventually().ignoreExceptions().until(() -> {
             return client.read("probe", Selection.none()).toCompletableFuture().get() != null;
         });
     }

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -60,7 +60,6 @@ import org.slf4j.LoggerFactory;
 @FullBuildTest
 class RedisHostileDataTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final long SEED = 20_261_121;
 
     private static RedisServer server;
@@ -177,11 +176,10 @@ class RedisHostileDataTest {
             hostile.sync().zadd(bytes("due"), 0, bytes("no topic, " + i));
         }
 
-        await().atMost(BOUND)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(server.call("EXISTS", "lease:{t}")).isEqualTo(0L));
-        await().atMost(BOUND)
-                .untilAsserted(() -> assertThat(server.call("ZCARD", "due")).isEqualTo(0L));
+        eventually().untilAsserted(() -> assertThat(server.call("ZCARD", "due")).isEqualTo(0L));
     }
 
     @Test
@@ -246,7 +244,7 @@ class RedisHostileDataTest {
         try (RecordingSubscription recorder = subscribe()) {
             server.call("HSET", "kv:{t}", "head", "garbage");
 
-            await().atMost(BOUND)
+            eventually()
                     .untilAsserted(() -> assertThat(List.copyOf(lines.list))
                             .isNotEmpty()
                             .allMatch(line -> line.getFormattedMessage().contains("'t'")));
@@ -301,12 +299,12 @@ class RedisHostileDataTest {
 
     private RecordingSubscription subscribe() {
         RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries());
-        await().atMost(BOUND).until(recorder::isCurrent);
+        eventually().until(recorder::isCurrent);
         return recorder;
     }
 
     private static void assertReaches(RecordingSubscription recorder, Version version) {
-        await().atMost(BOUND).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             assertThat(recorder.position()).isEqualTo(version);
             assertThat(recorder.isCurrent()).isTrue();
         });

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -17,7 +17,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,9 +119,5 @@ class RedisIdleTopicTest extends RedisTestCase {
 
     private static boolean isFollowed() {
         return String.valueOf(server.call("PUBSUB", "CHANNELS")).contains("watch:{t}");
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5));
     }
 }

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.NothingLeftBehind;
@@ -41,7 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ServerTest
 class RedisLoadingTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    /** Shorter than the heartbeat interval, so that a heartbeat cannot end a wait. */
+    private static final Duration BEFORE_HEARTBEAT = Duration.ofSeconds(20);
+
     private static final Duration RARE_HEARTBEAT = Duration.ofMinutes(1);
 
     private static RedisServer server;
@@ -84,7 +86,7 @@ class RedisLoadingTest {
     private void startLoading() {
         server.call("CONFIG", "SET", "key-load-delay", "20000"); // 100 s for all keys
         reload = admin.async().debugReload();
-        await().atMost(BOUND)
+        eventually()
                 .until(() -> String.valueOf(server.call("INFO", "persistence")).contains("\nloading:1"));
     }
 
@@ -126,17 +128,17 @@ class RedisLoadingTest {
         Commit commit = Commit.of("t", new RequestId(1, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
         try (SyncBackend backend = builder().heartbeat(RARE_HEARTBEAT).build();
                 RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             startLoading();
 
             assertThatThrownBy(() -> answer(backend.commit(commit))).isInstanceOf(BackendUnavailableException.class);
-            await().atMost(BOUND).until(recorder::wasLost);
+            eventually().atMost(BEFORE_HEARTBEAT).until(recorder::wasLost);
 
             finishLoading();
 
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().atMost(BEFORE_HEARTBEAT).until(recorder::isCurrent);
             assertThat(answer(backend.commit(commit)).head().revision()).isEqualTo(1);
-            await().atMost(BOUND).until(() -> recorder.changes().size() == 1);
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> recorder.changes().size() == 1);
             assertThat(recorder.resets()).isZero();
         }
     }
@@ -151,7 +153,7 @@ class RedisLoadingTest {
 
             finishLoading();
 
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
         }
     }
 
@@ -160,12 +162,11 @@ class RedisLoadingTest {
     }
 
     private static void awaitState(DistributedSync<?> view, FeedState state) {
-        await().atMost(BOUND)
-                .untilAsserted(() -> assertThat(view.status().state()).isEqualTo(state));
+        eventually().untilAsserted(() -> assertThat(view.status().state()).isEqualTo(state));
     }
 
     private static void assertReadsFailAtConnect(SyncBackend backend) {
-        await().atMost(BOUND)
+        eventually()
                 .untilAsserted(() -> assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))
                         .isInstanceOf(BackendUnavailableException.class)
                         .hasMessageContaining("the server is loading its data"));

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.NothingLeftBehind;
@@ -18,7 +18,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,7 +41,7 @@ class RedisOldClusterTest {
                 Commit commit =
                         Commit.of("t", new RequestId(7, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
 
-                await().atMost(Duration.ofSeconds(60))
+                eventually()
                         .untilAsserted(() -> assertThatThrownBy(() -> backend.commit(commit)
                                         .toCompletableFuture()
                                         .get())

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.FailoverLoad.BOUND;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
@@ -37,7 +37,7 @@ class RedisPasswordChangeTest extends RedisTestCase {
             assertThat(backend.read("t", Selection.none())).succeedsWithin(BOUND);
             server.call("CLIENT", "KILL", "USER", "node");
 
-            await().atMost(BOUND)
+            eventually()
                     .untilAsserted(() -> assertThat(backend.read("t", Selection.none()))
                             .failsWithin(BOUND)
                             .withThrowableThat()

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
@@ -17,7 +17,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @ServerTest
@@ -68,8 +67,7 @@ class RedisPurgeTest {
 
                 assertThat(answer(admin.purge("cart", head, 1))).isTrue();
 
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> answer(admin.describe("cart")).isEmpty());
+                eventually().until(() -> answer(admin.describe("cart")).isEmpty());
                 assertThat(service.send(CART, "new").version()).isGreaterThan(head);
             }
         }

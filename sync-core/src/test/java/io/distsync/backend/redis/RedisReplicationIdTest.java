@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Commit;
@@ -48,8 +48,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests which changes of the replication id open an epoch. Only some of them indicate a possible data loss. */
 @ServerTest
 class RedisReplicationIdTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(30);
 
     /** With this interval, no heartbeat detects the new id during a test. */
     private static final Duration RARE_HEARTBEAT = Duration.ofMinutes(1);
@@ -112,7 +110,7 @@ class RedisReplicationIdTest {
             writeInTurnUntilTheIdIsStored(one, other);
             assertThat(epochs).hasSize(1);
             write(one, leased("short", Duration.ofMillis(100)));
-            await().atMost(BOUND)
+            eventually()
                     .until(() -> answer(other.read("t", Selection.keys("short")))
                             .entries()
                             .isEmpty());
@@ -132,7 +130,7 @@ class RedisReplicationIdTest {
             server.call("CONFIG", "SET", "repl-backlog-ttl", "1");
             replica.kill();
 
-            await().atMost(BOUND).until(() -> !id(server).equals(before));
+            eventually().until(() -> !id(server).equals(before));
             writeInTurnUntilTheIdIsStored(one, other);
             assertThat(epochs).hasSize(1);
         }
@@ -251,7 +249,7 @@ class RedisReplicationIdTest {
 
     private static void attach(RedisServer replica, RedisServer primary) {
         replica.call("REPLICAOF", "127.0.0.1", String.valueOf(primary.port()));
-        await().atMost(BOUND)
+        eventually()
                 .until(() -> String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
     }
 
@@ -262,7 +260,7 @@ class RedisReplicationIdTest {
 
     private void writeInTurnUntilTheIdIsStored(SyncBackend one, SyncBackend other) {
         String stored = id(server).substring(0, 16) + " ";
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(10)).until(() -> {
+        eventually().until(() -> {
             write(one, Mutation.add("n", 1));
             write(other, Mutation.add("n", 1));
             return String.valueOf(server.call("HGET", "kv:{t}", "info")).contains(stored);

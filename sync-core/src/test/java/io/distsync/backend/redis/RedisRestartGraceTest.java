@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
@@ -38,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -291,10 +290,6 @@ class RedisRestartGraceTest {
     private static List<String> leasedKeys() {
         return ((List<?>) Objects.requireNonNull(server.call("ZRANGE", "lease:{t}", "0", "-1")))
                 .stream().map(String::valueOf).toList();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5));
     }
 
     private <C extends AutoCloseable> C closing(C resource) {

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.FailoverLoad.BOUND;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.NothingLeftBehind;
@@ -42,9 +42,8 @@ class RedisRoleSwapTest {
         replica = RedisServer.start(
                 Durability.NONE, "repl-diskless-sync-delay 0", "replicaof 127.0.0.1 " + primary.port());
         endpoint = FaultProxy.to(primary.port());
-        await().atMost(BOUND)
-                .until(() -> replication(replica, "master_link_status").equals("up"));
-        await().atMost(BOUND).until(() -> replication(primary, "slave0").contains("state=online"));
+        eventually().until(() -> replication(replica, "master_link_status").equals("up"));
+        eventually().until(() -> replication(primary, "slave0").contains("state=online"));
     }
 
     @AfterEach
@@ -58,7 +57,7 @@ class RedisRoleSwapTest {
     void failoverCommandLosesNothing() {
         assertNothingLost(() -> {
             primary.call("FAILOVER");
-            await().atMost(BOUND).until(() -> replication(replica, "role").equals("master"));
+            eventually().until(() -> replication(replica, "role").equals("master"));
         });
     }
 
@@ -84,7 +83,7 @@ class RedisRoleSwapTest {
             swap(() -> service.send(topic, "lost"));
             endpoint.retarget(replica.port());
 
-            await().atMost(BOUND).until(() -> view.get().equals("replicated"));
+            eventually().until(() -> view.get().equals("replicated"));
             assertThat(service.fetchLatest(topic).orElseThrow().value()).isEqualTo("replicated");
         }
     }
@@ -112,7 +111,7 @@ class RedisRoleSwapTest {
 
     private void awaitReplication() {
         long written = Long.parseLong(replication(primary, "master_repl_offset"));
-        await().atMost(BOUND).until(() -> Long.parseLong(replication(replica, "slave_repl_offset")) >= written);
+        eventually().until(() -> Long.parseLong(replication(replica, "slave_repl_offset")) >= written);
     }
 
     private static String replication(RedisServer server, String field) {

@@ -1,10 +1,10 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.FailoverLoad.BOUND;
 import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -114,16 +114,16 @@ class RedisSentinelFaultsTest {
             shared.start(new Invalidations(invalidated));
             separate.start(new Invalidations(new ConcurrentLinkedQueue<>()));
             awaitCommit(backend);
-            await().atMost(BOUND).until(feed::isCurrent);
+            eventually().until(feed::isCurrent);
 
             failOver();
 
             try (SyncBackend direct = connect(RedisURI.create(servers.second().uri()))) {
                 Version head = awaitCommit(direct);
-                await().atMost(BOUND).until(() -> head.equals(feed.position()) && feed.isCurrent());
+                eventually().until(() -> head.equals(feed.position()) && feed.isCurrent());
             }
-            await().atMost(BOUND).until(() -> clients(servers.first()) == 0);
-            await().atMost(BOUND).ignoreExceptions().until(() -> {
+            eventually().until(() -> clients(servers.first()) == 0);
+            eventually().ignoreExceptions().until(() -> {
                 separate.put(key, new byte[1], BOUND).toCompletableFuture().join();
                 return invalidated.contains(key);
             });
@@ -165,9 +165,7 @@ class RedisSentinelFaultsTest {
 
             assertThat(awaitCommit(backend).revision()).isEqualTo(2);
             assertThat(servers.master()).isSameAs(servers.first());
-            await().atMost(BOUND)
-                    .ignoreExceptions()
-                    .until(() -> role(servers.second()).equals("slave"));
+            eventually().ignoreExceptions().until(() -> role(servers.second()).equals("slave"));
         }
     }
 
@@ -196,7 +194,7 @@ class RedisSentinelFaultsTest {
                 SyncBackend backend =
                         connect(uri(alias.port(), servers.sentinels().get(0).port()))) {
             awaitSentinels(backend, ALL_SUBSCRIBED);
-            await().atMost(BOUND).until(() -> clients(leader) == 1);
+            eventually().until(() -> clients(leader) == 1);
         }
     }
 
@@ -213,7 +211,7 @@ class RedisSentinelFaultsTest {
 
             proxy.release();
 
-            await().atMost(BOUND).until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
+            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
         }
     }
 
@@ -239,7 +237,7 @@ class RedisSentinelFaultsTest {
 
             failOver();
 
-            await().atMost(BOUND).until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
+            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
         }
     }
 
@@ -331,7 +329,7 @@ class RedisSentinelFaultsTest {
             assertThat(backend.commit(nextCommit())).succeedsWithin(BOUND);
 
             servers.first().call("CLIENT", "KILL", "TYPE", "normal");
-            await().atMost(BOUND).until(() -> backend.info().details().containsKey("problem"));
+            eventually().until(() -> backend.info().details().containsKey("problem"));
             leader.start();
 
             assertThat(awaitCommit(backend).revision()).isEqualTo(3);
@@ -363,7 +361,7 @@ class RedisSentinelFaultsTest {
             connect(allSentinels()).close();
         }
 
-        await().atMost(BOUND)
+        eventually()
                 .until(() -> Stream.concat(servers.sentinels().stream(), Stream.of(servers.first()))
                         .allMatch(server -> clients(server) == 0));
     }
@@ -432,18 +430,17 @@ class RedisSentinelFaultsTest {
 
     private Version awaitCommit(SyncBackend backend) {
         Commit commit = nextCommit();
-        return await().atMost(BOUND)
+        return eventually()
                 .ignoreExceptions()
                 .until(() -> backend.commit(commit).toCompletableFuture().join().head(), head -> true);
     }
 
     private static void awaitSentinels(SyncBackend backend, String summary) {
-        await().atMost(BOUND)
-                .untilAsserted(() -> assertThat(backend.info().details()).containsEntry("sentinels", summary));
+        eventually().untilAsserted(() -> assertThat(backend.info().details()).containsEntry("sentinels", summary));
     }
 
     private static void awaitFailover(SyncBackend backend) {
-        await().atMost(BOUND)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(backend.info().details().get("problem")).endsWith("a failover is in progress"));
     }

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Commit;
@@ -30,8 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @FullBuildTest
 class RedisSentinelTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
-
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
@@ -43,8 +41,8 @@ class RedisSentinelTest {
             try (SyncBackend backend = RedisSyncBackend.builder(uri.build()).build();
                     RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
                 Committed before = add(backend, 1, Version.ABSENT);
-                await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
-                await().atMost(BOUND)
+                eventually().until(() -> before.head().equals(recorder.position()));
+                eventually()
                         .until(() -> String.valueOf(sentinels.second().call("EXISTS", "kv:{t}"))
                                 .equals("1"));
 
@@ -57,8 +55,8 @@ class RedisSentinelTest {
                 assertThat(text(backend)).isEqualTo("2");
                 assertThat(after.head().epoch()).isGreaterThan(before.head().epoch());
                 assertThat(after.head().revision()).isEqualTo(2);
-                await().atMost(BOUND).until(() -> after.head().equals(recorder.position()));
-                await().atMost(BOUND).until(recorder::isCurrent);
+                eventually().until(() -> after.head().equals(recorder.position()));
+                eventually().until(recorder::isCurrent);
                 assertThat(recorder.resets()).isZero();
                 assertThat(recorder.changes()).hasSizeBetween(1, 2);
                 assertThat(answer(backend.readClock())).isPresent();
@@ -87,7 +85,7 @@ class RedisSentinelTest {
     }
 
     private static Committed commitWithRetries(SyncBackend backend, Commit commit) {
-        CommitResult result = await().atMost(BOUND)
+        CommitResult result = eventually()
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()
                 .until(() -> backend.commit(commit).toCompletableFuture().get(), reply -> true);

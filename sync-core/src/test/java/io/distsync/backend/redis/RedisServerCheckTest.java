@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -49,7 +49,6 @@ import org.slf4j.LoggerFactory;
 @ServerTest
 class RedisServerCheckTest extends RedisTestCase {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Pattern RULE = Pattern.compile("`ACL SETUSER shop on >secret ([^`]+)`");
     private static final String ALL = "~shop:* resetchannels &shop:* +@all";
 
@@ -114,7 +113,7 @@ class RedisServerCheckTest extends RedisTestCase {
                         List.of(Mutation.add("leased", 1, LeaseRule.set("owner", Duration.ofSeconds(1)))))));
                 assertThat(answer(backend.keepAlive(List.of(new Lease("t", "leased", "owner")))))
                         .isEmpty();
-                await().atMost(BOUND).until(() -> recorder.changes().size() == 3);
+                eventually().until(() -> recorder.changes().size() == 3);
                 assertThat(answer(backend.history("t", Version.ABSENT, 10))).isNotNull();
                 assertThat(answer(backend.read("t", Selection.keys("leased"))).entries())
                         .isEmpty();
@@ -144,7 +143,7 @@ class RedisServerCheckTest extends RedisTestCase {
                 RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
             assertBacksOff();
             grant(ALL);
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
         }
     }
 
@@ -160,10 +159,10 @@ class RedisServerCheckTest extends RedisTestCase {
 
     /** Each attempt opens two connections. Without back-off there are more than thirty attempts per second. */
     private void assertBacksOff() {
-        await().atMost(BOUND).until(() -> proxy.accepted() >= 6);
+        eventually().until(() -> proxy.accepted() >= 6);
         long start = System.nanoTime();
         int before = proxy.accepted();
-        await().atMost(BOUND)
+        eventually()
                 .until(() -> System.nanoTime() - start > Duration.ofSeconds(1).toNanos());
         assertThat(proxy.accepted() - before).isLessThan(20);
     }
@@ -177,7 +176,7 @@ class RedisServerCheckTest extends RedisTestCase {
             grant(ALL + " -wait");
 
             assertThatThrownBy(() -> commit(backend, 2)).isInstanceOf(OutcomeUnknownException.class);
-            await().atMost(BOUND)
+            eventually()
                     .untilAsserted(() -> assertThatThrownBy(() -> commit(backend, 3))
                             .isInstanceOf(RejectedException.class)
                             .hasMessageContaining("may not use WAIT"));

@@ -1,6 +1,6 @@
 package io.distsync.backend.redis;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
@@ -16,7 +16,6 @@ import java.util.function.Function;
 /** A fixture on several real servers that the clients discover. The tests share the servers and use the real clock. */
 abstract class RedisServersFixture implements BackendFixture {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration SWEEP = Duration.ofMillis(50);
     private static final String NO_PROXY = "clients discover the servers and bypass any proxy";
@@ -69,7 +68,7 @@ abstract class RedisServersFixture implements BackendFixture {
     final void awaitReconnects() {
         for (SyncBackend client : clients) {
             for (String topic : List.of("a", "b", "c", "d", "e", "f", "g", "h")) {
-                await().atMost(BOUND)
+                eventually()
                         .pollInterval(POLL)
                         .ignoreExceptions()
                         .until(() -> client.read(topic, Selection.none())

@@ -1,8 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
@@ -33,7 +34,6 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,7 +59,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @FullBuildTest
 class RedisSlotMigrationTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final TopicOptions OPTIONS = TopicOptions.defaults().withRetention(Retention.changes(256));
     private static final Selection ALL = Selection.first("", 100);
     private static final Selection QUEUE = Selection.last("q/", 10);
@@ -192,7 +191,7 @@ class RedisSlotMigrationTest {
             assertThat(results).extracting(Committed::outcomes).allMatch(committed.outcomes()::equals);
             assertThat(committed.head().revision()).isEqualTo(before.revision() + mutations.size());
             List<Entry> entries = answer(backend.read(topic, ALL)).entries();
-            await().atMost(BOUND).until(() -> committed.head().equals(recorder.position()));
+            eventually().until(() -> committed.head().equals(recorder.position()));
             assertThat(recorder.resets()).isZero();
             assertThat(resultOf(recorder.changes())).isEqualTo(versions(entries));
             assertThat(answer(backend.keepAlive(leases(entries))))
@@ -242,7 +241,7 @@ class RedisSlotMigrationTest {
 
     private Committed commitWithRetries(Commit commit) {
         List<Committed> results = new ArrayList<>();
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> {
+        eventually().until(() -> {
             attempt(commit, results);
             return !results.isEmpty();
         });

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
@@ -115,12 +115,11 @@ class RedisSweepTest extends RedisTestCase {
 
         SyncBackend sweeper = open(Duration.ofSeconds(1), UnaryOperator.identity());
         try (sweeper) {
-            await().atMost(Duration.ofSeconds(12))
-                    .untilAsserted(
-                            () -> { // 100 topics a round would take 30 s
-                                assertThat(due()).isZero();
-                                assertThat(server.call("EXISTS", "expiring")).isEqualTo(0L);
-                            });
+            Duration beforeSmallRoundsEnd = Duration.ofSeconds(12); // 100 topics a round would take 30 s
+            eventually().atMost(beforeSmallRoundsEnd).untilAsserted(() -> {
+                assertThat(due()).isZero();
+                assertThat(server.call("EXISTS", "expiring")).isEqualTo(0L);
+            });
         }
     }
 

@@ -1,10 +1,10 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
@@ -127,7 +127,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
             assertThatThrownBy(() -> commit(Mutation.delete("key"), Mutation.put("other", text("2"))))
                     .hasMessageContaining("OOM");
             assertThat(commit(Mutation.delete("key")).outcome(0)).isNotNull();
-            await().atMost(BOUND).until(() -> List.of().equals(server.call("KEYS", "lease:*")));
+            eventually().until(() -> List.of().equals(server.call("KEYS", "lease:*")));
         } finally {
             server.call("CONFIG", "SET", "maxmemory", "0");
         }
@@ -155,16 +155,16 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
         Files.createDirectories(obstacle);
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
                 RecordingSubscription recorder = RecordingSubscription.follow(quick, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             put("key", "1");
             server.call("CONFIG", "SET", "save", "3600 1");
             server.call("BGSAVE");
-            await().atMost(BOUND).until(() -> info("persistence").contains("rdb_last_bgsave_status:err"));
+            eventually().until(() -> info("persistence").contains("rdb_last_bgsave_status:err"));
 
             assertThatThrownBy(() -> put("key", "2"))
                     .isInstanceOf(BackendUnavailableException.class)
                     .hasMessageContaining("MISCONF");
-            await().atMost(BOUND).until(() -> refusedPings() >= 10);
+            eventually().until(() -> refusedPings() >= 10);
 
             assertThat(answer(quick.read("t", Selection.keys("key"))).entries()).hasSize(1);
             assertThat(quick.info().unreachableSince()).isNull();
@@ -221,21 +221,21 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
         try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
             commit(Mutation.put("key", text("1"), LeaseRule.set("id", Duration.ofMillis(200))));
 
-            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            eventually().until(() -> recorder.changes().size() == 2);
             assertThat(recorder.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
         }
-        await().atMost(BOUND).until(() -> Long.valueOf(0).equals(server.call("ZCARD", "due")));
+        eventually().until(() -> Long.valueOf(0).equals(server.call("ZCARD", "due")));
     }
 
     @Test
     void largeCommitIsReadFromTheLog() {
         try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             Payload large = Payload.ofBytes(new byte[200_000]);
 
             Committed committed = commit(Mutation.put("a", large), Mutation.put("b", large));
 
-            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            eventually().until(() -> recorder.changes().size() == 2);
             assertThat(recorder.changes()).isEqualTo(committed.outcomes());
             assertThat(recorder.resets()).isZero();
         }
@@ -264,14 +264,14 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     @Test
     void malformedChannelMessageIsSkipped() {
         try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             server.call("PUBLISH", "watch:{t}", "malformed message");
             server.call("PUBLISH", "watch:{t}", "");
 
             Change change = put("key", "1");
 
-            await().atMost(BOUND).until(() -> change.version().equals(recorder.position()));
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(() -> change.version().equals(recorder.position()));
+            eventually().until(recorder::isCurrent);
         }
     }
 
@@ -279,9 +279,9 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     void headCheckDetectsALostMessage() {
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
                 RecordingSubscription recorder = RecordingSubscription.follow(quick, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             Change first = put("key", "1");
-            await().atMost(BOUND).until(() -> first.version().equals(recorder.position()));
+            eventually().until(() -> first.version().equals(recorder.position()));
             // Advances the state without a message, as if the message had been lost.
             server.call("COPY", "kv:{t}", "kv:{u}");
             server.call("COPY", "stream:{t}", "stream:{u}");
@@ -295,7 +295,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
                     "stream:{u}",
                     "stream:{t}");
 
-            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            eventually().until(() -> recorder.changes().size() == 2);
             assertThat(recorder.resets()).isZero();
         }
     }
@@ -318,13 +318,13 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
         second.setDatabase(2);
         try (SyncBackend other = RedisSyncBackend.builder(driver, second).build();
                 RecordingSubscription recorder = RecordingSubscription.follow(other, "t", Scope.entries())) {
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             put("key", "in the first database");
 
             Committed committed = (Committed) answer(other.commit(
                     Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)))));
 
-            await().atMost(BOUND).until(() -> committed.head().equals(recorder.position()));
+            eventually().until(() -> committed.head().equals(recorder.position()));
             assertThat(recorder.changes()).isEqualTo(committed.outcomes());
         }
     }
@@ -374,7 +374,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
         backend.close();
 
-        await().atMost(BOUND)
+        eventually()
                 .until(() ->
                         String.valueOf(server.call("CLIENT", "LIST")).lines().count() == 1);
         assertThat(String.valueOf(server.call("PUBSUB", "CHANNELS"))).isEqualTo("[]");
@@ -392,7 +392,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
             server.start();
 
-            await().atMost(BOUND).until(recorder::isCurrent);
+            eventually().until(recorder::isCurrent);
             assertThat(early.info().unreachableSince()).isNull();
             assertThat(early.info().details()).containsEntry("durability", "append-only file, appendfsync always");
             assertThat(early.info().details()).containsEntry(BackendInfo.EVENT_CAPACITY, "1073741824");

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -76,7 +76,7 @@ class RedisTurnsTest extends RedisTestCase {
         answer(turns.request(first)); // subscribes to the channel of the node
         turns.leave(first);
         try (RecordingSubscription later = RecordingSubscription.follow(backend, "t", Scope.log())) {
-            await().until(later::isCurrent); // the server confirms subscriptions in order
+            eventually().until(later::isCurrent); // the server confirms subscriptions in order
         }
     }
 

@@ -1,7 +1,8 @@
 package io.distsync.backend.support;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
@@ -10,7 +11,6 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -110,7 +110,7 @@ class FollowerConcurrencyTest {
             }));
         }
         for (Future<?> each : running) {
-            each.get(60, TimeUnit.SECONDS);
+            each.get(BOUND.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -196,13 +196,13 @@ class FollowerConcurrencyTest {
                 follower.head(topic.head());
                 feeding.countDown();
             }));
-            assertThat(feeding.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(feeding.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
             follower.close();
             checker.closed.set(true);
 
-            feeder.get(30, TimeUnit.SECONDS);
-            other.get(30, TimeUnit.SECONDS);
+            feeder.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            other.get(BOUND.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -218,7 +218,7 @@ class FollowerConcurrencyTest {
             left.set(true);
         };
         Future<?> feeder = threads.submit(() -> follower.live(topic.commit("a")));
-        assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
         Future<Boolean> closed = threads.submit(() -> {
@@ -226,15 +226,15 @@ class FollowerConcurrencyTest {
             follower.close();
             return left.get();
         });
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        eventually().until(() -> {
             Thread thread = closer.get();
             return thread != null && thread.getState() == Thread.State.WAITING;
         });
         assertThat(closed).isNotDone();
         release.countDown();
 
-        assertThat(closed.get(30, TimeUnit.SECONDS)).isTrue();
-        feeder.get(30, TimeUnit.SECONDS);
+        assertThat(closed.get(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        feeder.get(BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -247,13 +247,13 @@ class FollowerConcurrencyTest {
             awaitUnchecked(release);
         };
         Future<?> blocked = threads.submit(() -> follower.live(topic.commit("a")));
-        assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         int reads = topic.readCount();
 
         times(3_000, () -> follower.live(topic.commit("a")));
         assertThat(checker.position.revision()).isEqualTo(1);
         release.countDown();
-        blocked.get(30, TimeUnit.SECONDS);
+        blocked.get(BOUND.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(checker.position).isEqualTo(topic.head());
         assertThat(topic.readCount()).isGreaterThan(reads);
@@ -262,7 +262,7 @@ class FollowerConcurrencyTest {
 
     private static void awaitUnchecked(CountDownLatch latch) {
         try {
-            assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);

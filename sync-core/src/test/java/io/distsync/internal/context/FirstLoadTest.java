@@ -1,7 +1,8 @@
 package io.distsync.internal.context;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -35,8 +36,7 @@ import reactor.core.scheduler.NonBlocking;
 @Timeout(60)
 class FirstLoadTest {
 
-    private static final Duration TIMEOUT = Duration.ofHours(1);
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofHours(1);
 
     private volatile BackendInfo info = BackendInfo.of("test");
     private final SyncBackend backend = new ForwardingSyncBackend(LocalSyncBackend.create()) {
@@ -47,7 +47,7 @@ class FirstLoadTest {
     };
     private final VirtualTime time = new VirtualTime();
     private final SyncService service =
-            SyncService.builder(backend).time(time).timeout(TIMEOUT).build();
+            SyncService.builder(backend).time(time).timeout(CALL_TIMEOUT).build();
     private final FirstLoad load = open(service);
     private final Logger logger = (Logger) LoggerFactory.getLogger(FirstLoad.class);
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
@@ -74,8 +74,8 @@ class FirstLoadTest {
 
         load.loaded();
 
-        assertThat(reads).succeedsWithin(SOON);
-        assertThat(opened).succeedsWithin(SOON).isEqualTo("view");
+        assertThat(reads).succeedsWithin(BOUND);
+        assertThat(opened).succeedsWithin(BOUND).isEqualTo("view");
         assertThat(warnings.list).isEmpty();
     }
 
@@ -83,16 +83,16 @@ class FirstLoadTest {
     void theFirstTimeoutEndsAllWaitsButNotTheFuture() {
         CompletableFuture<String> opened = load.whenLoaded("view");
         var first = waitingRead("first");
-        time.advance(TIMEOUT.dividedBy(2));
+        time.advance(CALL_TIMEOUT.dividedBy(2));
         var second = waitingRead("second");
-        time.advance(TIMEOUT.dividedBy(2));
+        time.advance(CALL_TIMEOUT.dividedBy(2));
 
-        assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(SOON);
+        assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(BOUND);
         load.await();
         assertWarnedOnce("sync.timeout");
         assertThat(opened).isNotDone();
         load.loaded();
-        assertThat(opened).succeedsWithin(SOON);
+        assertThat(opened).succeedsWithin(BOUND);
     }
 
     @Test
@@ -113,7 +113,7 @@ class FirstLoadTest {
 
         info = new BackendInfo("test", true, 1, Instant.EPOCH, Map.of());
 
-        assertThat(read).succeedsWithin(SOON);
+        assertThat(read).succeedsWithin(BOUND);
         open(service).await();
         assertWarnedOnce("unreachable");
     }
@@ -122,9 +122,9 @@ class FirstLoadTest {
     void severalViewsShareOneTimeout() {
         var read = waiting("main", () -> FirstLoad.awaitAll(List.of(load, open(service))));
 
-        time.advance(TIMEOUT);
+        time.advance(CALL_TIMEOUT);
 
-        assertThat(read).succeedsWithin(SOON);
+        assertThat(read).succeedsWithin(BOUND);
     }
 
     @Test
@@ -153,7 +153,7 @@ class FirstLoadTest {
     @MethodSource("eventLoops")
     void anEventLoopDoesNotWaitButOtherThreadsStillDo(Executor loop) {
         assertThat(CompletableFuture.runAsync(load::await, loop).thenRunAsync(load::await, loop))
-                .succeedsWithin(SOON);
+                .succeedsWithin(BOUND);
 
         assertWarnedOnce("asynchronously");
         assertThat(waitingRead("main")).isNotDone();
@@ -176,8 +176,8 @@ class FirstLoadTest {
 
         load.close();
 
-        assertThat(read).succeedsWithin(SOON);
-        assertThat(opened).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
+        assertThat(read).succeedsWithin(BOUND);
+        assertThat(opened).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
         assertThat(warnings.list).isEmpty();
     }
 
@@ -194,7 +194,7 @@ class FirstLoadTest {
         return CompletableFuture.runAsync(read, task -> {
             Thread thread = new Thread(task, threadName);
             thread.start();
-            await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+            eventually().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
         });
     }
 

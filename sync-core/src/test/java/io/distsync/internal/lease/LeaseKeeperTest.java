@@ -1,7 +1,7 @@
 package io.distsync.internal.lease;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.LeaseOptions;
 import io.distsync.NothingLeftBehind;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,10 +59,6 @@ class LeaseKeeperTest {
         long sent = time.nanos();
         map.put("key" + number, "mine", LeaseOptions.lease("id", TTL));
         return keeper.keep(map, new Lease(map.topic().name(), "key" + number, "id"), TTL, sent, lost::add);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(2));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.distsync.internal.log;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -68,7 +68,7 @@ class ForgedLinesTest {
 
     /** Waits until the event is logged, then asserts that no line so far contains a raw line break. */
     private void assertLogged(LogEvent event) {
-        await().atMost(Duration.ofSeconds(20))
+        eventually()
                 .until(() -> lines().stream()
                         .anyMatch(line -> line.getKeyValuePairs() != null
                                 && line.getKeyValuePairs().stream()

@@ -1,9 +1,9 @@
 package io.distsync.internal.read;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.distsync.Nodes;
 import io.distsync.internal.context.Dispatcher;
 import io.distsync.time.VirtualTime;
 import java.lang.management.ManagementFactory;
@@ -114,7 +114,7 @@ class BroadcastTest {
     }
 
     private static void awaitReleased(WeakReference<Object> item) {
-        Nodes.eventually(() -> {
+        eventually().untilAsserted(() -> {
             if (!item.refersTo(null)) {
                 System.gc();
             }

@@ -1,5 +1,6 @@
 package io.distsync.internal.read;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -8,7 +9,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.Counter;
 import io.distsync.MapRecorder;
-import io.distsync.Nodes;
 import io.distsync.Recorder;
 import io.distsync.SyncMetrics;
 import io.distsync.SyncTracing;
@@ -118,7 +118,7 @@ class ReplicaTest {
                 .addReader(start ->
                         new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
         replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
-        Nodes.eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
+        eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
     }
 
     @Test
@@ -126,7 +126,7 @@ class ReplicaTest {
         MapRecorder<Counter> listener = new MapRecorder<>();
         replica.listeners().addMapListener(listener);
         replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
-        Nodes.eventually(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
+        eventually().untilAsserted(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
         assertThat(listener.errors()).hasSize(1);
     }
 
@@ -148,10 +148,10 @@ class ReplicaTest {
             replica.onChanges(LongStream.rangeClosed(1, 300)
                     .mapToObj(i -> change("", i, counter(i)))
                     .toList());
-            Nodes.eventually(() -> assertThat(received).containsExactly(version(300)));
+            eventually().untilAsserted(() -> assertThat(received).containsExactly(version(300)));
             replica.onReset(version(300), version(900));
             replica.onSnapshot(page(900, entry("", 300, counter(300))));
-            Nodes.eventually(() -> assertThat(received).containsExactly(version(300), version(300)));
+            eventually().untilAsserted(() -> assertThat(received).containsExactly(version(300), version(300)));
 
             assertThat(logged.list)
                     .extracting(ILoggingEvent::getFormattedMessage)

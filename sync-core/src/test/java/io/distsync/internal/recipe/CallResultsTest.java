@@ -1,5 +1,6 @@
 package io.distsync.internal.recipe;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -15,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 class CallResultsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalSyncBackend backend = LocalSyncBackend.create();
     private final SyncService service =
-            SyncService.builder(backend).timeout(BOUND).build();
+            SyncService.builder(backend).timeout(CALL_TIMEOUT).build();
     private final SyncLocks locks = SyncLocks.using(service);
     private final SyncSemaphores semaphores = SyncSemaphores.using(service);
     private final CompletableFuture<String> work = new CompletableFuture<>();

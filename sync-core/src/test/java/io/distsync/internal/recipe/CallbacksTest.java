@@ -1,5 +1,6 @@
 package io.distsync.internal.recipe;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.internal.concurrent.Mailbox;
@@ -13,8 +14,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CallbacksTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(10);
 
     private final VirtualTime time = new VirtualTime();
     private final Callbacks callbacks = new Callbacks(Callbacks.growingPool("callbacks"), time);

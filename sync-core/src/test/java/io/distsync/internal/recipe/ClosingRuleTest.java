@@ -1,7 +1,8 @@
 package io.distsync.internal.recipe;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import ch.qos.logback.classic.Logger;
@@ -26,7 +27,6 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class ClosingRuleTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final Duration LONG_GRACE = Duration.ofHours(1);
 
     @RegisterExtension
@@ -140,7 +140,7 @@ class ClosingRuleTest {
             returned.complete(null);
         });
         resources.addAll(opened.resources());
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(2)).until(() -> !calls.isEmpty());
+        eventually().until(() -> !calls.isEmpty());
         opened.change().run();
         return opened.close();
     }
@@ -157,9 +157,7 @@ class ClosingRuleTest {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         Thread thread = new Thread(() -> result.complete(task.get()));
         thread.start();
-        await().atMost(BOUND)
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> result.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        eventually().until(() -> result.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
         return result;
     }
 

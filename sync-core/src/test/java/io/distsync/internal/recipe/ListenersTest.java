@@ -1,12 +1,11 @@
 package io.distsync.internal.recipe;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,8 +50,7 @@ class ListenersTest {
     }
 
     private void awaitDelivered(String... pairs) {
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(delivered).containsExactly(pairs));
+        eventually().untilAsserted(() -> assertThat(delivered).containsExactly(pairs));
     }
 
     @Test

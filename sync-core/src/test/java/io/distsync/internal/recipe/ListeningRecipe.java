@@ -1,6 +1,6 @@
 package io.distsync.internal.recipe;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
@@ -34,7 +34,6 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 /** The {@code close()} methods that end a listener of a recipe. A new recipe with listeners adds its methods here. */
 enum ListeningRecipe {
@@ -87,11 +86,11 @@ enum ListeningRecipe {
         Registration registration = others.register(INSTANCE);
         SyncRegistry registry = SyncRegistry.using(service);
         ServiceView view = registry.instances(INSTANCE.service());
-        awaitUntil(() -> !view.all().isEmpty());
+        eventually().until(() -> !view.all().isEmpty());
         Subscription subscription = view.onChange((before, after) -> callback.run());
         Runnable change = () -> {
             registration.drain();
-            awaitUntil(() -> view.available().isEmpty());
+            eventually().until(() -> view.available().isEmpty());
         };
         return new Opened(this == REGISTRY ? registry::close : subscription::close, change, List.of(others, registry));
     }
@@ -109,7 +108,7 @@ enum ListeningRecipe {
         Subscription subscription = live.onChange(values -> callback.run());
         Runnable change = () -> {
             config.write(ConfigChange.of("default", 0).set("limit", "1"));
-            awaitUntil(() -> !live.get().isEmpty());
+            eventually().until(() -> !live.get().isEmpty());
         };
         Runnable close = switch (this) {
             case CONFIG -> config::close;
@@ -150,7 +149,7 @@ enum ListeningRecipe {
         Subscription subscription = view.onChange(leader -> callback.run());
         Runnable change = () -> {
             elections.join("importer", whenElected(() -> {}));
-            awaitUntil(() -> view.leader().isPresent());
+            eventually().until(() -> view.leader().isPresent());
         };
         return new Opened(subscription::close, change, List.of(elections));
     }
@@ -199,11 +198,5 @@ enum ListeningRecipe {
                 SyncJobs.builder(service).stopTimeout(service.shutdownGrace()).build();
         jobs.schedule("report", JobSchedule.fixedRate(Duration.ofHours(1)), run -> callback.run());
         return new Opened(jobs::close, () -> jobs.trigger("report"), List.of(jobs));
-    }
-
-    private static void awaitUntil(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(2))
-                .until(condition);
     }
 }

@@ -1,7 +1,8 @@
 package io.distsync.internal.service;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Counter;
 import io.distsync.DistributedSync;
@@ -45,7 +46,7 @@ class TopicRuntimesTest {
     }
 
     private void awaitAtMostTopics(int count) {
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             System.gc();
             assertThat(topics()).hasSizeLessThanOrEqualTo(count);
         });
@@ -87,7 +88,7 @@ class TopicRuntimesTest {
                             room.name(), () -> new TopicRuntime<>(room, room.name(), () -> Counter.ZERO, context)))
                     .isNotNull();
         }
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             System.gc();
             assertThat(runtimes.size()).isZero();
         });
@@ -113,8 +114,8 @@ class TopicRuntimesTest {
 
         service.send(ROOM.withName("room:1"), Counter.of(7));
         service.send(ROOM.withName("room:2"), Counter.of(7));
-        assertThat(stateDelivered.await(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(mapDelivered.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(stateDelivered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(mapDelivered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     /** Registers two listeners without keeping a reference to their handle or map. */

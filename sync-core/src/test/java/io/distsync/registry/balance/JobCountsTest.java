@@ -1,7 +1,7 @@
 package io.distsync.registry.balance;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.registry.ServiceInstance;
 import java.util.List;
@@ -111,7 +111,7 @@ class JobCountsTest {
         for (int i = 0; i < 1_000; i++) {
             counts.begin(Fleet.instance("gone" + i)).close();
         }
-        await().until(() -> {
+        eventually().until(() -> {
             System.gc();
             return counts.size() == 1;
         });

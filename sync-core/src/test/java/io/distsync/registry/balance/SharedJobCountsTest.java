@@ -1,8 +1,8 @@
 package io.distsync.registry.balance;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.LocalFixture;
 import io.distsync.NothingLeftBehind;
@@ -12,7 +12,6 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.balance.JobCounts.Job;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -58,10 +57,6 @@ class SharedJobCountsTest {
         protected void closeRecipe() {
             counters.close();
         }
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.FaultRun.TIMEOUT;
-import static io.distsync.backend.faults.FaultTestBase.eventually;
 import static io.distsync.backend.faults.StoreReader.get;
 import static io.distsync.backend.faults.Writes.existing;
 import static io.distsync.backend.faults.Writes.put;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.BackendTransaction;
@@ -52,7 +52,7 @@ class LockedTopicsTest {
     private final JdbcSyncBackend backend = PostgresStore.builder(store.port())
             .connections(1)
             .timeout(Duration.ofMillis(2_500))
-            .transactionIdleTimeout(TIMEOUT)
+            .transactionIdleTimeout(BOUND)
             .build();
 
     @AutoClose
@@ -66,7 +66,7 @@ class LockedTopicsTest {
     @Test
     void leasesAreRenewedInALockedTopicAndInOthers() throws SQLException {
         List<Lease> leases = List.of(new Lease("held", "leased", "id"), new Lease("other", "leased", "id"));
-        leases.forEach(lease -> get(backend.commit(put(lease.topic(), lease.key(), LeaseRule.set("id", TIMEOUT)))));
+        leases.forEach(lease -> get(backend.commit(put(lease.topic(), lease.key(), LeaseRule.set("id", BOUND)))));
         try (Connection connection = PostgresStore.begin(store.port())) {
             backend.join(connection).commit(put("held", "joined"));
             CompletionStage<CommitResult> waiting = backend.commit(put("held", "waiting"));
@@ -105,7 +105,7 @@ class LockedTopicsTest {
     @Test
     void clientThatIsPausedInATransactionLosesItsTopic() {
         long pid = launch(Stall.BETWEEN_STATEMENTS);
-        processes.await(pid, "entry", TIMEOUT);
+        processes.await(pid, "entry", BOUND);
         processes.pause(pid);
 
         awaitWrite(Stall.BETWEEN_STATEMENTS.name());
@@ -153,7 +153,7 @@ class LockedTopicsTest {
     }
 
     private String outcome(long pid) {
-        return processes.await(pid, "outcome", TIMEOUT).detail();
+        return processes.await(pid, "outcome", BOUND).detail();
     }
 
     private void awaitWrite(String topic) {
@@ -165,7 +165,7 @@ class LockedTopicsTest {
 
     private static void assertNotApplied(CompletionStage<CommitResult> commit) {
         assertThat(commit)
-                .failsWithin(TIMEOUT)
+                .failsWithin(BOUND)
                 .withThrowableThat()
                 .withCauseInstanceOf(BackendUnavailableException.class);
     }

@@ -1,6 +1,8 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.PostgresFaultsTest.NO_LOSS;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Selection;
@@ -81,7 +83,7 @@ class PostgresFailoverTest extends PostgresFaultTestBase {
             for (Node node : run.nodes()) {
                 eventually()
                         .untilAsserted(() -> assertThat(node.backend().read(FaultRun.LEDGER, Selection.keys("")))
-                                .failsWithin(FaultRun.TIMEOUT)
+                                .failsWithin(BOUND)
                                 .withThrowableThat()
                                 .havingCause()
                                 .isInstanceOf(BackendUnavailableException.class)

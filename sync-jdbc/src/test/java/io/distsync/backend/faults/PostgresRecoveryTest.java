@@ -1,10 +1,10 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.FaultRun.TIMEOUT;
-import static io.distsync.backend.faults.FaultTestBase.eventually;
 import static io.distsync.backend.faults.StoreReader.get;
 import static io.distsync.backend.faults.Writes.existing;
 import static io.distsync.backend.faults.Writes.put;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,8 +132,8 @@ class PostgresRecoveryTest {
                 SyncLocks holder = SyncLocks.using(service);
                 SyncLocks rival = SyncLocks.using(service)) {
             LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(10));
-            LockGrant grant = holder.tryLock("lock", TIMEOUT, options).orElseThrow();
-            var next = rival.tryLockAsync("lock", TIMEOUT);
+            LockGrant grant = holder.tryLock("lock", BOUND, options).orElseThrow();
+            var next = rival.tryLockAsync("lock", BOUND);
 
             store.kill();
             store.start();
@@ -169,7 +169,7 @@ class PostgresRecoveryTest {
         try (SyncBackend backend = store.open();
                 SyncService service = SyncService.using(backend);
                 SyncLocks locks = SyncLocks.using(service)) {
-            return locks.withLock("lock", TIMEOUT, LockGrant::token);
+            return locks.withLock("lock", BOUND, LockGrant::token);
         }
     }
 
@@ -193,7 +193,7 @@ class PostgresRecoveryTest {
         try (FaultProxy log = FaultProxy.to(store.port());
                 PostgresStore standby = store.startStandby(Replication.SYNCHRONOUS, log.port());
                 SyncBackend backend = PostgresStore.builder(store.port())
-                        .timeout(TIMEOUT)
+                        .timeout(BOUND)
                         .withoutSweeps()
                         .build()) {
             for (String signal : List.of("pg_terminate_backend", "pg_cancel_backend")) {
@@ -262,9 +262,6 @@ class PostgresRecoveryTest {
     }
 
     private static void assertUnknown(CompletionStage<CommitResult> attempt) {
-        assertThat(attempt)
-                .failsWithin(Duration.ofSeconds(20))
-                .withThrowableThat()
-                .withCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(attempt).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(OutcomeUnknownException.class);
     }
 }

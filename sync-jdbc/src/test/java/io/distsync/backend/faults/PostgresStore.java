@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.FaultTestBase.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 
 import io.distsync.backend.SyncBackend;

@@ -1,6 +1,7 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.FaultTestBase.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
@@ -85,7 +86,7 @@ class TransferFaultsTest {
             injectFaults(processes, seed);
             processes.killAll();
             running.set(false);
-            assertThat(work).succeedsWithin(FaultRun.TIMEOUT);
+            assertThat(work).succeedsWithin(BOUND);
             eventually().until(() -> store.sessions("backend_xid IS NOT NULL") == 0);
 
             check(readAll(events));

@@ -1,8 +1,9 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.jdbc.Contention.join;
-import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
-import static io.distsync.backend.jdbc.PostgresNodes.eventually;
+import static io.distsync.backend.jdbc.PostgresNodes.CALL_TIMEOUT;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -176,12 +177,13 @@ class CommitGroupsTest {
     }
 
     private void withoutConnection(Consumer<Workers> test) {
-        JdbcSettings settings = new JdbcSettings("", store.schema(), false, 1, BOUND, BOUND, BOUND, false, null, 1);
+        JdbcSettings settings = new JdbcSettings(
+                "", store.schema(), false, 1, CALL_TIMEOUT, CALL_TIMEOUT, CALL_TIMEOUT, false, null, 1);
         Database database = new Database(PostgresServer.dataSource(proxy.port(), DATABASE), settings);
         proxy.hold();
         try (Scheduler scheduler = Scheduler.threaded("timer")) {
             ConnectionPool pool = new ConnectionPool(database, scheduler, settings);
-            test.accept(new Workers(pool, new Watchdog(database, scheduler, BOUND), BOUND));
+            test.accept(new Workers(pool, new Watchdog(database, scheduler, CALL_TIMEOUT), CALL_TIMEOUT));
         } finally {
             database.close();
         }
@@ -218,7 +220,7 @@ class CommitGroupsTest {
                 .schema(store.schema())
                 .withoutSweeps()
                 .connections(1)
-                .timeout(BOUND);
+                .timeout(CALL_TIMEOUT);
     }
 
     private void restart(JdbcSyncBackend.Builder builder) {

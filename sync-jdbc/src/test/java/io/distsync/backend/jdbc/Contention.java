@@ -1,6 +1,6 @@
 package io.distsync.backend.jdbc;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -14,7 +14,6 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.Turns;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -22,20 +21,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.core.ConditionFactory;
 
 /** The steps that the tests of turns share. They all use one state. */
 final class Contention {
 
     static final Topic<Long> COUNT = Topic.of("count", Long.class).withInitial(() -> 0L);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final AtomicLong SEQUENCE = new AtomicLong();
 
     private Contention() {}
 
     static SyncService service(SyncBackend backend) {
-        return SyncService.builder(backend).timeout(PATIENCE).build();
+        return SyncService.builder(backend).timeout(BOUND).build();
     }
 
     static long increment(SyncService service) {
@@ -71,11 +68,7 @@ final class Contention {
 
     static <T> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
                 .join();
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10));
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Payload;
 import io.distsync.testsupport.postgres.PostgresServer;
@@ -36,7 +36,7 @@ class EvictionBacklogTest {
 
             store.advance(Duration.ofMillis(1));
 
-            await().atMost(Duration.ofSeconds(20)).until(() -> store.holds("count(*) = 0 FROM sync_eviction"));
+            eventually().until(() -> store.holds("count(*) = 0 FROM sync_eviction"));
             assertThat(store.holds("revision = 3000 FROM sync_topic WHERE topic = 'gone|topic'"))
                     .isTrue();
         }

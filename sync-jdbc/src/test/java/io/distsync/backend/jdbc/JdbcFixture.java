@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
@@ -31,7 +31,6 @@ public final class JdbcFixture implements BackendFixture {
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
     private static final Duration SWEEP = Duration.ofMillis(50);
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final List<String> TABLES =
             List.of("sync_topic", "sync_entry", "sync_log", "sync_fence", "sync_staged");
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -129,9 +128,8 @@ public final class JdbcFixture implements BackendFixture {
     @Override
     public void advance(Duration time) {
         execute("UPDATE clock SET now = now + " + time.toMillis());
-        await().atMost(BOUND)
+        eventually()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
                 .until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')") || hasPostponedExpiry());
     }
 
@@ -265,9 +263,8 @@ public final class JdbcFixture implements BackendFixture {
     }
 
     private static void awaitReconnect(SyncBackend client) {
-        await().atMost(BOUND)
+        eventually()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
                 .ignoreExceptions()
                 .until(() -> client.read("probe", Selection.none())
                                         .toCompletableFuture()

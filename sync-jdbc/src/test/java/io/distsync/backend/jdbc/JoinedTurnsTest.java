@@ -1,11 +1,11 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.jdbc.Contention.COUNT;
-import static io.distsync.backend.jdbc.Contention.eventually;
 import static io.distsync.backend.jdbc.Contention.inThread;
 import static io.distsync.backend.jdbc.Contention.join;
 import static io.distsync.backend.jdbc.Contention.place;
 import static io.distsync.backend.jdbc.Contention.put;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.sql.Connection.TRANSACTION_READ_COMMITTED;
 import static java.sql.Connection.TRANSACTION_REPEATABLE_READ;
 import static java.sql.Connection.TRANSACTION_SERIALIZABLE;

@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.LeaseOptions;
@@ -48,8 +48,8 @@ import javax.sql.DataSource;
  */
 final class LargeStoreNode {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration BOUND = Duration.ofMinutes(15);
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(15);
     private static final Topic<String> MAP = Topic.of("map", String.class);
     private static final Topic<String> SESSIONS = Topic.of("sessions", String.class);
     private static final int ENTRIES_PER_COMMIT = 250;
@@ -102,15 +102,15 @@ final class LargeStoreNode {
         step("load and extend old streams", this::useStreams);
         step("replay the events in a projection", this::replay);
         printSizes();
-        step("write entries with a time to live", () -> fill(SESSIONS, entries / 10, LeaseOptions.ttl(BOUND)));
+        step("write entries with a time to live", () -> fill(SESSIONS, entries / 10, LeaseOptions.ttl(STEP_TIMEOUT)));
         step("expire these entries at once", this::expireSessions);
         step("drop the idle map", this::dropMap);
     }
 
     private void start() {
-        backend = JdbcSyncBackend.builder(dataSource).timeout(TIMEOUT).build();
+        backend = JdbcSyncBackend.builder(dataSource).timeout(CALL_TIMEOUT).build();
         backend.connect();
-        service = SyncService.builder(backend).timeout(TIMEOUT).build();
+        service = SyncService.builder(backend).timeout(CALL_TIMEOUT).build();
         events = EventStore.open(service, "notes", EventTypes.of(Noted.class).with("noted", Noted.class));
     }
 
@@ -131,9 +131,11 @@ final class LargeStoreNode {
         List<DistributedSync<Long>> views =
                 opening.stream().map(CompletableFuture::join).toList();
         assertThat(views).allMatch(view -> view.get() == 1);
-        try (JdbcSyncBackend remote =
-                        JdbcSyncBackend.builder(dataSource).timeout(TIMEOUT).build();
-                SyncService other = SyncService.builder(remote).timeout(TIMEOUT).build()) {
+        try (JdbcSyncBackend remote = JdbcSyncBackend.builder(dataSource)
+                        .timeout(CALL_TIMEOUT)
+                        .build();
+                SyncService other =
+                        SyncService.builder(remote).timeout(CALL_TIMEOUT).build()) {
             inParallel(topics, 50, i -> other.optimisticUpdateAsync(topic(i), value -> value + 1));
         }
         until(() -> views.stream().allMatch(view -> view.get() == 2));
@@ -231,7 +233,7 @@ final class LargeStoreNode {
                 Projection projection = events.projection("count", count).start(elections)) {
             projection
                     .whenProcessed(events.position())
-                    .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                    .orTimeout(STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
             assertThat(count.state()).isEqualTo((long) streams * EVENTS_PER_STREAM + SAMPLES);
         }
@@ -271,7 +273,7 @@ final class LargeStoreNode {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(250)).until(condition);
+        eventually().atMost(STEP_TIMEOUT).pollInterval(Duration.ofMillis(250)).until(condition);
     }
 
     private static void inParallel(int count, int width, IntFunction<CompletableFuture<?>> operation) {

@@ -1,9 +1,9 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -32,8 +32,10 @@ import org.postgresql.PGConnection;
 @FullBuildTest
 class PgBouncerTest {
 
+    /** Shorter than the heartbeat interval, so that a heartbeat cannot end a wait. */
+    private static final Duration BEFORE_HEARTBEAT = Duration.ofSeconds(30);
+
     private static final Topic<Integer> COUNT = Topic.of("count", Integer.class).withInitial(() -> 0);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration RARELY = Duration.ofMinutes(1);
 
     /** The driver names a statement at its fifth use. */
@@ -121,9 +123,12 @@ class PgBouncerTest {
                 SyncService writer = SyncService.using(writing);
                 SyncService reader = SyncService.using(reading)) {
             // The first subscription must also be polled if it starts while the node is idle.
-            await().atMost(PATIENCE).until(() -> !reading.info().details().isEmpty());
+            eventually()
+                    .atMost(BEFORE_HEARTBEAT)
+                    .until(() -> !reading.info().details().isEmpty());
             DistributedSync<Integer> view = reader.sync(COUNT);
-            await().atMost(PATIENCE)
+            eventually()
+                    .atMost(BEFORE_HEARTBEAT)
                     .until(() -> view.status().isCurrent()
                             && !writing.info().details().isEmpty());
             assertThat(reading.info().details()).containsEntry("feed", feed);
@@ -134,7 +139,7 @@ class PgBouncerTest {
                 assertThat(answer(writing.readClock())).isPresent();
             }
 
-            await().atMost(PATIENCE).until(() -> view.get() == CALLS);
+            eventually().atMost(BEFORE_HEARTBEAT).until(() -> view.get() == CALLS);
         }
     }
 

@@ -1,7 +1,8 @@
 package io.distsync.backend.jdbc;
 
-import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
-import static io.distsync.backend.jdbc.PostgresNodes.eventually;
+import static io.distsync.backend.jdbc.PostgresNodes.CALL_TIMEOUT;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.atLeast;
 import static org.mockito.Mockito.mock;
@@ -111,7 +112,7 @@ class PostgresConnectionsTest {
     @Test
     void aNodeWithOneConnectionFailsNoCallAndFollowsChanges() {
         String user = limitConnections(1);
-        Node node = nodes.start(builder -> builder.connections(4).timeout(BOUND));
+        Node node = nodes.start(builder -> builder.connections(4).timeout(CALL_TIMEOUT));
         DistributedSync<String> view = node.service().sync(STATE);
         eventually().until(() -> node.hasFeed("polling"));
         nodes.proxy.delay(Duration.ofMillis(1));
@@ -131,7 +132,7 @@ class PostgresConnectionsTest {
     @Test
     void oneConnectionServesRenewalsAndOtherTopicsBesideALockedTopicAndABacklog() throws SQLException {
         limitConnections(1);
-        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
+        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(CALL_TIMEOUT));
         Connection application = nodes.closing(server.dataSource(nodes.database).getConnection());
         application.setAutoCommit(false);
         node.backend().join(application).lock(List.of(STATE.name()));
@@ -152,7 +153,7 @@ class PostgresConnectionsTest {
 
     @Test
     void aRenewalDoesNotWaitForAStatementThatOccupiesTheOnlyConnection() throws SQLException {
-        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(BOUND));
+        Node node = nodes.start(builder -> builder.withoutSweeps().timeout(CALL_TIMEOUT));
         Version head = node.service().map(STATE).put("key", "value").version();
         server.execute(
                 nodes.database,
@@ -186,7 +187,9 @@ class PostgresConnectionsTest {
 
         first.close();
 
-        assertThat(nodes.closing(SyncService.builder(backend).timeout(BOUND).build())
+        assertThat(nodes.closing(SyncService.builder(backend)
+                                .timeout(CALL_TIMEOUT)
+                                .build())
                         .fetchLatest(STATE))
                 .isEmpty();
         verify(source, atLeast(3)).getConnection();

@@ -1,9 +1,9 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -62,7 +62,7 @@ class PostgresEventStoreTest {
         events.append("a", Expected.version(2), List.of(new Noted("third")));
 
         assertThat(events.maxBytes()).isEqualTo(Long.MAX_VALUE);
-        await().until(() -> events.bytes() > 1L << 50);
+        eventually().until(() -> events.bytes() > 1L << 50);
     }
 
     @Test

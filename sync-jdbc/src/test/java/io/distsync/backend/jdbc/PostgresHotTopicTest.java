@@ -1,8 +1,8 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -94,7 +94,7 @@ class PostgresHotTopicTest {
                     .isLessThanOrEqualTo(held.size() + 2);
             assertThat(held).allMatch(LockGrant::isValid);
             long updates = rounds;
-            await().until(() -> view.get() == updates);
+            eventually().until(() -> view.get() == updates);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -55,7 +55,8 @@ class PostgresIdleNodeTest {
                     events.append("a", Expected.absent(), List.of(new Noted())).position();
             projection.start(elections).whenProcessed(position).join();
             received.join();
-            await().until(() -> "notifications".equals(backend.info().details().get("feed")));
+            eventually()
+                    .until(() -> "notifications".equals(backend.info().details().get("feed")));
             awaitStatements(server, 10); // lets the work that the setup has caused end
 
             long start = System.nanoTime();
@@ -70,7 +71,7 @@ class PostgresIdleNodeTest {
     /** Returns the number of statements that the server has received during the wait. */
     private static long awaitStatements(PostgresServer server, int count) {
         long before = statements(server);
-        return await().atMost(Duration.ofMinutes(1)).until(() -> statements(server) - before, seen -> seen >= count);
+        return eventually().until(() -> statements(server) - before, seen -> seen >= count);
     }
 
     private static long statements(PostgresServer server) {

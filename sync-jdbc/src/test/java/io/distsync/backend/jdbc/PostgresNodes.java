@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.testsupport.net.CountingProxy;
@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.UnaryOperator;
-import org.awaitility.core.ConditionFactory;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Nodes on a database of their own, behind one proxy that counts their statements and connections. */
@@ -24,7 +23,7 @@ final class PostgresNodes implements AutoCloseable {
         }
     }
 
-    static final Duration BOUND = Duration.ofSeconds(90);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
 
     final CountingProxy proxy;
     final String database;
@@ -46,7 +45,8 @@ final class PostgresNodes implements AutoCloseable {
         JdbcSyncBackend backend =
                 closing(settings.apply(JdbcSyncBackend.builder(source)).build());
         return new Node(
-                backend, closing(SyncService.builder(backend).timeout(BOUND).build()));
+                backend,
+                closing(SyncService.builder(backend).timeout(CALL_TIMEOUT).build()));
     }
 
     /** Starts a node that listens, and whose heartbeats are too rare to repair anything. */
@@ -68,10 +68,6 @@ final class PostgresNodes implements AutoCloseable {
     <T extends AutoCloseable> T closing(T resource) {
         resources.push(resource);
         return resource;
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
     }
 
     @Override

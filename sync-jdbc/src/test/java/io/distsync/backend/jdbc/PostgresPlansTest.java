@@ -1,9 +1,9 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
@@ -167,7 +167,7 @@ class PostgresPlansTest {
             backend.turns().orElseThrow().leave(place);
 
             map.put("read", "value", LeaseOptions.ttl(Duration.ofMillis(1)));
-            await().until(() -> map.get("read").isEmpty());
+            eventually().until(() -> map.get("read").isEmpty());
             Set<String> ended = ConcurrentHashMap.newKeySet();
             map.follow(
                     Scope.log(),
@@ -176,10 +176,13 @@ class PostgresPlansTest {
                             .filter(change -> !change.versioned().present())
                             .forEach(change -> ended.add(change.key())));
             map.put("swept", "value", LeaseOptions.ttl(Duration.ofMillis(1)));
-            await().until(() -> ended.contains("swept"));
+            eventually().until(() -> ended.contains("swept"));
         }
-        await().until(() ->
-                backend.history("idle", Version.ABSENT, 1).toCompletableFuture().join() instanceof History.Changes log
+        eventually()
+                .until(() -> backend.history("idle", Version.ABSENT, 1)
+                                        .toCompletableFuture()
+                                        .join()
+                                instanceof History.Changes log
                         && log.head().isAbsent());
     }
 
@@ -188,7 +191,8 @@ class PostgresPlansTest {
         Dialect dialect = new PostgresDialect("public", PostgresSchema.LAYOUT, Duration.ZERO, true, false);
         Dialect.Locking locking = Dialect.Locking.waitingFor(Duration.ofMinutes(1));
         List<Mutation> put = List.of(Mutation.put(round, Payload.ofInteger(1)));
-        await().until(
+        eventually()
+                .until(
                         () -> { // a group skips a head that a sweep holds
                             Version head = dialect.expireAndRead(session, "map", Selection.none(), locking)
                                     .head();
@@ -228,10 +232,11 @@ class PostgresPlansTest {
     /** A session reports its counts when it ends. The counts of a later session reveal that these reports have arrived. */
     private static long rowsRead(PostgresServer server, String database) {
         String sessions = "SELECT count(*) FROM pg_stat_activity WHERE datname = '" + database + "'";
-        await().until(() -> "0".equals(server.query("postgres", sessions)));
+        eventually().until(() -> "0".equals(server.query("postgres", sessions)));
         server.execute(database, "CREATE TABLE marker AS SELECT 1");
-        await().until(() ->
-                "1".equals(server.query(database, "SELECT pg_stat_get_tuples_inserted('marker'::regclass)")));
+        eventually()
+                .until(() ->
+                        "1".equals(server.query(database, "SELECT pg_stat_get_tuples_inserted('marker'::regclass)")));
         return Long.parseLong(requireNonNull(server.query(database, """
                 SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)""")));
     }

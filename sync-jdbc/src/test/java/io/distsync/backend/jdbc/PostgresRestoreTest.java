@@ -1,8 +1,8 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -46,7 +46,6 @@ class PostgresRestoreTest {
     private static final List<String> TABLES =
             List.of("sync_entry", "sync_fence", "sync_log", "sync_staged", "sync_store", "sync_topic");
     private static final Duration TTL = Duration.ofMinutes(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Payload VALUE = Payload.ofInteger(1);
     private static final Version TOKEN = new Version(5, 5, 5);
     private static final Version STALE_TOKEN = new Version(4, 4, 4);
@@ -172,7 +171,7 @@ class PostgresRestoreTest {
 
         try (JdbcSyncBackend restored = open(target)) {
             assertThat(write(restored)).isGreaterThan(lost);
-            await().atMost(PATIENCE)
+            eventually()
                     .until(
                             () -> server.query(target, "SELECT max(deadline - ttl) <= sync_now() FROM sync_entry"),
                             "t"::equals);

@@ -1,9 +1,9 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -69,8 +69,9 @@ class PostgresSchemaTest {
             sync.send(COUNT, 1L);
             server.execute(database, NEWER_LAYOUT);
 
-            await().untilAsserted(() ->
-                    assertThat(backend.info().details().get("problem")).contains("layout 3"));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(backend.info().details().get("problem")).contains("layout 3"));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
             assertThat(server.query(database, "SELECT max(revision) FROM sync_topic"))

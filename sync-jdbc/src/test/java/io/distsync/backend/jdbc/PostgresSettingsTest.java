@@ -1,9 +1,10 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -66,14 +67,15 @@ class PostgresSettingsTest {
                 SyncService writing = SyncService.using(writer);
                 SyncService reading = SyncService.using(reader)) {
             writer.connect();
-            DistributedSync<Long> view =
-                    reading.syncAsync(COUNT).orTimeout(30, TimeUnit.SECONDS).join();
+            DistributedSync<Long> view = reading.syncAsync(COUNT)
+                    .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
+                    .join();
 
             for (int i = 0; i < 8; i++) { // the driver prepares a statement at its fifth use
                 writing.optimisticUpdate(COUNT, count -> count + 1);
             }
 
-            await().until(() -> view.get() == 8);
+            eventually().until(() -> view.get() == 8);
             assertThat(reader.info().details()).containsEntry("feed", "notifications");
             assertThat(writer.keepAlive(List.of(grant(writer)))
                             .toCompletableFuture()

@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
-import static io.distsync.backend.jdbc.PostgresNodes.BOUND;
-import static io.distsync.backend.jdbc.PostgresNodes.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.MapChange;

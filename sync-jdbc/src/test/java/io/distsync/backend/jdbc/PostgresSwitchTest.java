@@ -1,10 +1,10 @@
 package io.distsync.backend.jdbc;
 
 import static io.distsync.backend.jdbc.Contention.COUNT;
-import static io.distsync.backend.jdbc.Contention.eventually;
 import static io.distsync.backend.jdbc.Contention.increment;
 import static io.distsync.backend.jdbc.Contention.join;
 import static io.distsync.backend.jdbc.Contention.service;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

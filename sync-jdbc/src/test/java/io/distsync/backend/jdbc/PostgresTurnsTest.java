@@ -1,11 +1,11 @@
 package io.distsync.backend.jdbc;
 
-import static io.distsync.backend.jdbc.Contention.eventually;
 import static io.distsync.backend.jdbc.Contention.inThread;
 import static io.distsync.backend.jdbc.Contention.increment;
 import static io.distsync.backend.jdbc.Contention.join;
 import static io.distsync.backend.jdbc.Contention.place;
 import static io.distsync.backend.jdbc.Contention.put;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,14 +1,13 @@
 package io.distsync.boot.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -39,7 +38,7 @@ class EvictionCrashTest {
                 writer.destroyForcibly().waitFor();
             }
 
-            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(reader.price("tea")).isEqualTo(2);
                 assertThat(server.query(database, "SELECT count(*) FROM sync_eviction"))
                         .isEqualTo("0");

@@ -1,7 +1,7 @@
 package io.distsync.boot.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 
 import io.distsync.SyncTopic;
@@ -70,7 +70,7 @@ class InMemorySyncTransactionsTest {
             nested.executeWithoutResult(inner -> step("b"));
         });
 
-        await().until(() -> application.heard.contains("ab"));
+        eventually().until(() -> application.heard.contains("ab"));
         assertThat(application.heard).isSubsetOf("", "a", "ab");
     }
 

@@ -2,10 +2,11 @@ package io.distsync.boot.jdbc;
 
 import static io.distsync.boot.jdbc.TestDatabase.VISITS;
 import static io.distsync.boot.jdbc.TestDatabase.visit;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.SyncMap;
@@ -71,7 +72,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ServerTest
 class JdbcApplicationTest {
 
-    private static final Duration WAIT = Duration.ofSeconds(10);
     private static final AtomicInteger PRICE = new AtomicInteger(1);
 
     private static TestDatabase database;
@@ -97,7 +97,7 @@ class JdbcApplicationTest {
         var view = second.getBean(SyncService.class).sync(motto);
         assertThat(view.get()).isEmpty();
         first.getBean(SyncService.class).send(motto, "hello");
-        await().until(() -> view.get().equals("hello"));
+        eventually().until(() -> view.get().equals("hello"));
 
         Topic<String> names = Topic.of("names", String.class);
         try (SyncMap<String> writer = first.getBean(SyncService.class).map(names);
@@ -122,12 +122,12 @@ class JdbcApplicationTest {
 
         Permit permit = first.getBean(SyncSemaphores.class)
                 .semaphore("exports", 1)
-                .tryAcquire(WAIT)
+                .tryAcquire(BOUND)
                 .orElseThrow();
         var other = second.getBean(SyncSemaphores.class).semaphore("exports", 1);
         assertThat(other.tryAcquire(Duration.ZERO)).isEmpty();
         permit.close();
-        other.tryAcquire(WAIT).orElseThrow().close();
+        other.tryAcquire(BOUND).orElseThrow().close();
     }
 
     @Test
@@ -149,7 +149,7 @@ class JdbcApplicationTest {
 
     @Test
     void oneNodeLeadsAndEachShardHasOneOwner() {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             List<String> leaders = new ArrayList<>();
             List<Integer> shards = new ArrayList<>();
             for (ConfigurableApplicationContext node : List.of(first, second)) {
@@ -166,11 +166,11 @@ class JdbcApplicationTest {
     @Test
     void evictionReachesTheOtherNode() {
         Jobs reader = second.getBean(Jobs.class);
-        await("a cached price").until(() -> reader.price("tea") < PRICE.getAndIncrement());
+        eventually("a cached price").until(() -> reader.price("tea") < PRICE.getAndIncrement());
         PRICE.set(-1);
 
         first.getBean(Jobs.class).evict("tea");
-        await().until(() -> reader.price("tea") == -1);
+        eventually().until(() -> reader.price("tea") == -1);
     }
 
     @Test
@@ -186,7 +186,7 @@ class JdbcApplicationTest {
     @Test
     void documentsReachARunningNode() {
         second.getBean(SyncConfig.class).write(ConfigChange.of("default", 0).set("limits.orders", "7"));
-        await().until(() -> first.getBean(Orders.class).limits().get().orders() == 7);
+        eventually().until(() -> first.getBean(Orders.class).limits().get().orders() == 7);
     }
 
     @Test
@@ -194,9 +194,9 @@ class JdbcApplicationTest {
     void locksAndRegistrationsAreReleasedAfterThePoolHasClosed() {
         try (ConfigurableApplicationContext third = start("sync.shards.groups.tenants.weight=0");
                 LockGrant grant =
-                        third.getBean(SyncLocks.class).tryLock("left", WAIT).orElseThrow()) {
+                        third.getBean(SyncLocks.class).tryLock("left", BOUND).orElseThrow()) {
             third.getBean(SyncRegistry.class).register(ServiceInstance.of("third", "127.0.0.1", 8080));
-            await().until(() -> instances("third") == 1);
+            eventually().until(() -> instances("third") == 1);
             third.getBean(HikariDataSource.class).close();
             assertThat(grant.isValid()).isTrue();
         }
@@ -210,7 +210,7 @@ class JdbcApplicationTest {
     @Test
     void operatorsSeeTheStore() {
         visit(first);
-        await().untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             Health health = first.getBean(SyncHealthIndicator.class).health();
             assertThat(health.getStatus()).isEqualTo(Status.UP);
             assertThat(health.getDetails())
@@ -235,14 +235,14 @@ class JdbcApplicationTest {
         DataSource pool = first.getBean(DataSource.class);
         try (Connection only = pool.getConnection();
                 LockGrant grant = first.getBean(SyncLocks.class)
-                        .tryLock("renewed", WAIT, LockOptions.defaults().withLease(Duration.ofSeconds(3)))
+                        .tryLock("renewed", BOUND, LockOptions.defaults().withLease(Duration.ofSeconds(3)))
                         .orElseThrow()) {
             assertThatThrownBy(pool::getConnection).hasMessageContaining("timed out");
             String deadline = "SELECT max(deadline) FROM sync_entry WHERE topic LIKE '%renewed%'";
             String granted = database.query(deadline);
 
             assertThat(visit(first)).isPositive();
-            await().until(() -> Long.parseLong(database.query(deadline)) > Long.parseLong(granted));
+            eventually().until(() -> Long.parseLong(database.query(deadline)) > Long.parseLong(granted));
             assertThat(grant.isValid()).isTrue();
             assertThat(only.isClosed()).isFalse();
         }

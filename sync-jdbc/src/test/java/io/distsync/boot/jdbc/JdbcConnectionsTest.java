@@ -2,8 +2,8 @@ package io.distsync.boot.jdbc;
 
 import static io.distsync.boot.jdbc.TestDatabase.visit;
 import static io.distsync.boot.jdbc.TestDatabase.withoutDataSource;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
@@ -37,7 +37,7 @@ class JdbcConnectionsTest {
             assertThat(database.sessions("application_name")).isEqualTo("distsync shop");
             assertThat(context.getBean(HikariDataSource.class).isRunning()).isFalse();
         });
-        await().until(() -> database.sessions("pid") == null);
+        eventually().until(() -> database.sessions("pid") == null);
     }
 
     @Test
@@ -152,7 +152,7 @@ class JdbcConnectionsTest {
     }
 
     private void awaitReconnectAs(String user) {
-        await().until(() -> {
+        eventually().until(() -> {
             database.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database()"
                     + " AND application_name = 'distsync' AND usename <> '" + user + "'");
             return user.equals(database.sessions("usename"));

@@ -2,8 +2,8 @@ package io.distsync.boot.jdbc;
 
 import static io.distsync.boot.jdbc.TestDatabase.visit;
 import static io.distsync.boot.jdbc.TestDatabase.withoutDataSource;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.SyncService;
@@ -12,7 +12,6 @@ import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
@@ -120,9 +119,12 @@ class JdbcFailuresTest {
                     .withPropertyValues("sync.jdbc.timeout=100ms", "sync.jdbc.conections=2", "sync.redis.replicas=1")
                     .run(context -> {
                         SyncService sync = context.getBean(SyncService.class);
-                        await().untilAsserted(() -> assertThat(
-                                        sync.status().backend().details().get("problem"))
-                                .contains("has not responded within 100 ms"));
+                        eventually()
+                                .untilAsserted(() -> assertThat(sync.status()
+                                                .backend()
+                                                .details()
+                                                .get("problem"))
+                                        .contains("has not responded within 100 ms"));
                     });
         }
         assertThat(output)
@@ -181,7 +183,7 @@ class JdbcFailuresTest {
                     .run(context -> {
                         assertThat(context).hasNotFailed();
                         server.execute("postgres", "ALTER DATABASE " + name + " RESET ALL");
-                        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> visit(context) > 0);
+                        eventually().ignoreExceptions().until(() -> visit(context) > 0);
                     });
         }
 

@@ -1,10 +1,10 @@
 package io.distsync.boot.jdbc;
 
 import static io.distsync.boot.jdbc.EvictingApplication.CACHE;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
 
 import io.distsync.backend.jdbc.JdbcSyncBackend;
@@ -22,12 +22,10 @@ import jakarta.persistence.PostPersist;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,20 +171,21 @@ class StoredEvictionsTest {
         store.refuse(true);
         store.cut();
         try {
-            eventually(() -> assertThat(caches.mode()).isEqualTo(CacheMode.LOCAL_ONLY));
+            eventually().untilAsserted(() -> assertThat(caches.mode()).isEqualTo(CacheMode.LOCAL_ONLY));
             prices.change("tea", 1);
             prices.changeWithJpa("rice", 2);
             assertThat(reader.price("tea")).isZero();
 
             jdbc.update("UPDATE sync_eviction SET due_at = 0");
 
-            eventually(() -> assertThat(List.of(reader.price("tea"), reader.price("rice")))
-                    .containsExactly(1, 2));
+            eventually()
+                    .untilAsserted(() -> assertThat(List.of(reader.price("tea"), reader.price("rice")))
+                            .containsExactly(1, 2));
             awaitEmptyTable();
             assertThat(reader.price("salt")).as("a key that nobody has evicted").isZero();
         } finally {
             store.refuse(false);
-            eventually(() -> assertThat(caches.mode()).isEqualTo(CacheMode.NORMAL));
+            eventually().untilAsserted(() -> assertThat(caches.mode()).isEqualTo(CacheMode.NORMAL));
         }
     }
 
@@ -382,14 +381,8 @@ class StoredEvictionsTest {
     }
 
     private void awaitEmptyTable() {
-        eventually(() ->
-                assertThat(jdbc.queryForList("SELECT id FROM sync_eviction")).isEmpty());
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(20))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .untilAsserted(assertion);
+        eventually()
+                .untilAsserted(() -> assertThat(jdbc.queryForList("SELECT id FROM sync_eviction"))
+                        .isEmpty());
     }
 }

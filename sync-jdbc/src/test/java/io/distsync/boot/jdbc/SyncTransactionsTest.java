@@ -1,11 +1,12 @@
 package io.distsync.boot.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.ISOLATION_REPEATABLE_READ;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
@@ -488,7 +489,7 @@ class SyncTransactionsTest {
         in("jdbc", holder -> {
             increment();
             assertThat(CompletableFuture.runAsync(() -> limited.executeWithoutResult(status -> increment())))
-                    .failsWithin(Duration.ofSeconds(10))
+                    .failsWithin(BOUND)
                     .withThrowableThat()
                     .withCauseInstanceOf(QueryTimeoutException.class);
         });
@@ -521,8 +522,9 @@ class SyncTransactionsTest {
                     increment();
                     Integer pid = jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
                     jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = 1");
-                    await().until(() -> jdbc.queryForList("SELECT 1 FROM pg_stat_activity WHERE pid = ?", pid)
-                            .isEmpty());
+                    eventually()
+                            .until(() -> jdbc.queryForList("SELECT 1 FROM pg_stat_activity WHERE pid = ?", pid)
+                                    .isEmpty());
                     if (writesAgain) {
                         increment();
                     }

@@ -1,8 +1,8 @@
 package io.distsync.transaction.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
@@ -112,7 +112,7 @@ class OutboxTest {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition("orders", 0)));
-            await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> {
+            eventually().pollInSameThread().until(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
                 return keys.contains(last);
             });

@@ -1,10 +1,10 @@
 package io.distsync.transaction.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.LeaseOptions;
@@ -150,7 +150,8 @@ class JdbcTransactionsTest extends JoinedFinishContract {
         commit(tx -> {
             tx.fence(stock.name(), NEW);
             older[0] = CompletableFuture.runAsync(() -> commit(other -> other.fence(stock.name(), OLD)), threads);
-            await().until(
+            eventually()
+                    .until(
                             () -> "1"
                                     .equals(
                                             server.query(
@@ -172,7 +173,7 @@ class JdbcTransactionsTest extends JoinedFinishContract {
                     + connection.unwrap(PGConnection.class).getBackendPID();
             BackendTransaction transaction = strict.join(connection);
             transaction.lock(List.of(stock.name()));
-            await().until(() -> "0".equals(server.query(database, sessions)));
+            eventually().until(() -> "0".equals(server.query(database, sessions)));
             connection.abort(Runnable::run); // The server's last message is never read.
 
             assertThatThrownBy(() -> transaction.lock(List.of(stock.name())))
@@ -187,7 +188,7 @@ class JdbcTransactionsTest extends JoinedFinishContract {
 
         commit(tx -> {
             tx.lock(stock);
-            await().pollInSameThread().until(() -> tx.map(stock).get("a").isEmpty());
+            eventually().pollInSameThread().until(() -> tx.map(stock).get("a").isEmpty());
         });
 
         assertThat(sync.map(stock).get("a")).isEmpty();

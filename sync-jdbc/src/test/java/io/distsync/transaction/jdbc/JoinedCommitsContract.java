@@ -1,10 +1,11 @@
 package io.distsync.transaction.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
@@ -225,7 +226,7 @@ abstract class JoinedCommitsContract {
         });
         commit(tx -> tx.update(stock, n -> n + 1));
 
-        await().until(() -> heard.contains(1));
+        eventually().until(() -> heard.contains(1));
         assertThat(heard).doesNotContain(7);
         assertThat(events.append("account", Expected.absent(), List.of(new Booked(1)))
                         .version())
@@ -309,7 +310,7 @@ abstract class JoinedCommitsContract {
                 .mapToObj(log -> events.appendAsync("log-" + log, Expected.any(), List.of(new Booked(1))))
                 .toList()
                 .forEach(CompletableFuture::join);
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+        eventually().pollInterval(Duration.ofMillis(1)).until(() -> {
             round.run();
             return !backend()
                     .read("events:" + stock.name(), Selection.first(COHORTS, 1))
@@ -489,7 +490,7 @@ abstract class JoinedCommitsContract {
     void entryWithATimeToLiveExpires() {
         commit(tx -> tx.map(stock).put("a", 1, LeaseOptions.ttl(Duration.ofMillis(1))));
 
-        await().until(() -> sync.map(stock).get("a").isEmpty());
+        eventually().until(() -> sync.map(stock).get("a").isEmpty());
     }
 
     @Test
@@ -498,7 +499,7 @@ abstract class JoinedCommitsContract {
         commit(tx -> {
             leaked.add(tx);
             assertThat(CompletableFuture.runAsync(() -> tx.get(stock), threads))
-                    .failsWithin(Duration.ofMinutes(1))
+                    .failsWithin(BOUND)
                     .withThrowableThat()
                     .withMessageContaining("no other thread may use it");
         });

@@ -3,9 +3,9 @@ package io.distsync.transaction.jdbc;
 import static io.distsync.job.JobOutcome.FAILED;
 import static io.distsync.job.JobOutcome.LOST;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
@@ -48,7 +48,8 @@ abstract class JoinedFinishContract extends JoinedCommitsContract {
 
     private static List<JobOutcome> outcomes(SyncJobs jobs, int count) {
         jobs.whenIdle().join();
-        return await().until(
+        return eventually()
+                .until(
                         () -> jobs.history("job").stream()
                                 .map(JobRecord::outcome)
                                 .toList(),

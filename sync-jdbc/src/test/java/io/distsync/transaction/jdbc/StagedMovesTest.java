@@ -1,5 +1,7 @@
 package io.distsync.transaction.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -251,7 +253,7 @@ class StagedMovesTest extends StagingTestBase {
                 }
             }
             running.set(false);
-            writers.forEach(writer -> assertThat(writer).succeedsWithin(PATIENCE));
+            writers.forEach(writer -> assertThat(writer).succeedsWithin(BOUND));
         } finally {
             running.set(false);
         }

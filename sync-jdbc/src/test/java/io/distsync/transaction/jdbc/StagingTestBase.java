@@ -1,5 +1,7 @@
 package io.distsync.transaction.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.event.EventStore;
@@ -20,8 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 @ServerTest
 abstract class StagingTestBase {
 
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     static PostgresServer server;
@@ -62,7 +62,7 @@ abstract class StagingTestBase {
 
     @BeforeEach
     void open() {
-        sync = SyncService.builder(backend).timeout(PATIENCE).build();
+        sync = SyncService.builder(backend).timeout(CALL_TIMEOUT).build();
         events = Bank.open(sync, name);
     }
 
@@ -75,16 +75,12 @@ abstract class StagingTestBase {
     static JdbcSyncBackend.Builder builder(String database) {
         return JdbcSyncBackend.builder(server.dataSource(database))
                 .prefix("shop")
-                .timeout(PATIENCE)
-                .transactionIdleTimeout(PATIENCE);
+                .timeout(CALL_TIMEOUT)
+                .transactionIdleTimeout(CALL_TIMEOUT);
     }
 
     static Stream<String> levels() {
         return Stream.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE");
-    }
-
-    static ConditionFactory eventually() {
-        return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
     }
 
     static List<Booked> booked(int amount) {
@@ -136,7 +132,7 @@ abstract class StagingTestBase {
         }
 
         Open(String level, JdbcSyncBackend node, String databaseName) throws SQLException {
-            service = SyncService.builder(node).timeout(PATIENCE).build();
+            service = SyncService.builder(node).timeout(CALL_TIMEOUT).build();
             store = Bank.open(service, name);
             connection = server.dataSource(databaseName).getConnection();
             connection.setAutoCommit(false);

@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Versioned;
@@ -85,6 +85,8 @@ final class ClusterWorkload implements AutoCloseable {
     void awaitWrites(List<String> members) {
         long start = clock.get();
         members.forEach(member -> eventually(member + " acknowledges writes")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .until(() ->
                         callsSince(start, member).filter(Call::isAcknowledged).count() >= 3));
     }
@@ -92,6 +94,8 @@ final class ClusterWorkload implements AutoCloseable {
     /** Waits until the members have contended so much that one of them took a turn. */
     void awaitTurn() {
         eventually("the members take turns")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .until(() -> cluster.names().stream()
                         .anyMatch(member -> cluster.on(member).hasHadTurn(topic)));
     }
@@ -107,6 +111,8 @@ final class ClusterWorkload implements AutoCloseable {
         }
         for (String member : members) {
             eventually(member + " answers a read and a write")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .until(() -> callsSince(start, member)
                                     .map(call -> call.id().isEmpty())
                                     .distinct()
@@ -121,9 +127,16 @@ final class ClusterWorkload implements AutoCloseable {
     void verify() {
         awaitWrites(cluster.names());
         close();
-        eventually("all calls have ended").until(threads::isTerminated);
+        eventually("all calls have ended")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(threads::isTerminated);
         List<LoggedChange> changes = new ArrayList<>();
-        eventually("the members converge").ignoreExceptions().untilAsserted(() -> changes.addAll(assertConverged()));
+        eventually("the members converge")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .ignoreExceptions()
+                .untilAsserted(() -> changes.addAll(assertConverged()));
         new LedgerChecker(
                         List.copyOf(calls),
                         FaultImpact.NO_LOSS,

@@ -1,5 +1,6 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.NodeSettings.Setting;
@@ -7,6 +8,7 @@ import io.distsync.backend.raft.RaftStatus;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.net.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,9 @@ final class RaftDeployment extends Deployment {
 
     String leader() {
         return eventually("a member leads")
+                .atMost(Deployment.PROCEDURE_TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .pollInSameThread()
                 .until(
                         () -> names().stream()
                                 .filter(name -> status(name).role() == RaftStatus.Role.LEADER)
@@ -110,7 +115,11 @@ final class RaftDeployment extends Deployment {
         String failure = operator.change(command);
         assertThat(failure).as(command).doesNotContain(RejectedException.class.getName());
         if (!failure.isEmpty()) {
-            eventually(command).until(() -> done.getAsBoolean() ? "" : operator.change(command), String::isEmpty);
+            eventually(command)
+                    .atMost(Deployment.PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
+                    .until(() -> done.getAsBoolean() ? "" : operator.change(command), String::isEmpty);
         }
     }
 
@@ -138,6 +147,9 @@ final class RaftDeployment extends Deployment {
                 .toList();
         for (String name : names()) {
             eventually(name + " knows the members " + expected)
+                    .atMost(Deployment.PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
                     .until(
                             () -> status(name).members().stream()
                                     .map(member -> describe(member.name(), member.address(), member.voter()))

@@ -1,9 +1,10 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.raft.RaftStatus;
+import io.distsync.error.SyncException;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
@@ -259,6 +260,8 @@ class RaftFaultsTest {
             cluster.fillDisk(member);
         }
         eventually("a candidate has failed")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .until(() -> others.stream()
                         .anyMatch(member -> String.valueOf(
                                         cluster.on(member).status().problem())
@@ -283,8 +286,13 @@ class RaftFaultsTest {
             workload.awaitWrites(cluster.except(leader));
             cluster.resume(leader);
             eventually("the short lease expires")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .until(() -> !cluster.on(leader).exists("short"));
-            eventually("the long lease remains").until(() -> cluster.on(leader).exists("long"));
+            eventually("the long lease remains")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> cluster.on(leader).exists("long"));
         }
         verify();
     }
@@ -294,23 +302,32 @@ class RaftFaultsTest {
         workload.awaitWrites(cluster.except(minority));
         workload.assertCallsFail(List.of(minority));
         for (String member : minority) {
-            eventually(member + " is stale").until(() -> !cluster.on(member).isCurrent(workload.topic()));
+            eventually(member + " is stale")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> !cluster.on(member).isCurrent(workload.topic()));
         }
         cluster.network().heal();
     }
 
     private void putLeased(String key, Duration timeToLive) {
-        eventually(key + " is written").untilAsserted(() -> cluster.on("a").putLeased(key, timeToLive));
+        eventually(key + " is written")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .untilAsserted(() -> cluster.on("a").putLeased(key, timeToLive));
     }
 
     private void awaitNewSnapshots(List<String> members) {
         MemberOperations writer = cluster.on(members.get(0));
         long applied = writer.status().appliedIndex();
-        eventually("each member has a new snapshot").until(() -> {
-            writer.pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
-            return members.stream()
-                    .allMatch(member -> cluster.on(member).status().snapshotIndex() > applied);
-        });
+        eventually("each member has a new snapshot")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(() -> {
+                    writer.pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
+                    return members.stream()
+                            .allMatch(member -> cluster.on(member).status().snapshotIndex() > applied);
+                });
     }
 
     private void verify() {

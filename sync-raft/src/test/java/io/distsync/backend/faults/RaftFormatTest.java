@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,10 +13,12 @@ import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.SyncException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -57,7 +59,10 @@ class RaftFormatTest {
             assertThat(write(cluster, "c").epoch()).as("beside an old member").isEqualTo(epoch);
 
             cluster.restart("c", NEW);
-            eventually("a new epoch opens").until(() -> write(cluster, "c").epoch() > epoch);
+            eventually("a new epoch opens")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> write(cluster, "c").epoch() > epoch);
 
             cluster.stop(List.of("c"));
             cluster.replaceDisk("c");
@@ -89,22 +94,30 @@ class RaftFormatTest {
             write(cluster, "a");
             cluster.restart("a", NEW);
             MemberOperations upgraded = cluster.on("a");
-            eventually("a leads").until(() -> {
-                if (cluster.awaitLeader().equals("b")) {
-                    cluster.restart("b", OLD);
-                }
-                return cluster.awaitLeader().equals("a");
-            });
+            eventually("a leads")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> {
+                        if (cluster.awaitLeader().equals("b")) {
+                            cluster.restart("b", OLD);
+                        }
+                        return cluster.awaitLeader().equals("a");
+                    });
             assertBacksUpButDoesNotRestore(upgraded, "new-leader.backup");
 
-            eventually("b leads").until(() -> {
-                if (cluster.awaitLeader().equals("a")) {
-                    upgraded.transferLeadership("b");
-                }
-                return "b".equals(upgraded.status().leader());
-            });
+            eventually("b leads")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> {
+                        if (cluster.awaitLeader().equals("a")) {
+                            upgraded.transferLeadership("b");
+                        }
+                        return "b".equals(upgraded.status().leader());
+                    });
             assertBacksUpButDoesNotRestore(upgraded, "old-leader.backup");
             eventually("the earlier release keeps its role")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .untilAsserted(() -> assertThatThrownBy(() -> upgraded.transferLeadership("a"))
                             .isInstanceOf(NotAppliedException.class)
                             .hasMessageContaining("member 'b' runs an earlier release"));
@@ -154,9 +167,14 @@ class RaftFormatTest {
     }
 
     private void assertBacksUpButDoesNotRestore(MemberOperations member, String file) {
-        eventually("both members are listed").until(member::memberStates, List.of("up", "outdated")::equals);
+        eventually("both members are listed")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(member::memberStates, List.of("up", "outdated")::equals);
         assertThat(member.backUp(directory.resolve(file).toString())).isEqualTo(1);
         eventually("the restore is refused")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .untilAsserted(() -> assertThatThrownBy(() -> member.raiseEpoch(1))
                         .isInstanceOf(NotAppliedException.class)
                         .hasMessageContaining("until all its members are upgraded"));
@@ -204,10 +222,14 @@ class RaftFormatTest {
 
             cluster.start("c", NEW);
             eventually("the topic is removed")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .untilAsserted(() -> cluster.on("a").removeTopic("topic"));
             cluster.stop(List.of("c"));
             write(cluster, "b");
             eventually("a majority suffices")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .untilAsserted(() -> cluster.on("b").removeTopic("topic"));
 
             cluster.start("c", NEW);
@@ -221,6 +243,8 @@ class RaftFormatTest {
 
     private static void assertRemovalIsRefused(ProcessCluster cluster, String reason) {
         eventually("the removal is refused")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .untilAsserted(() -> assertThatThrownBy(() -> cluster.on("a").removeTopic("topic"))
                         .isInstanceOf(NotAppliedException.class)
                         .hasMessageContaining(reason));
@@ -228,6 +252,8 @@ class RaftFormatTest {
 
     private static Version write(ProcessCluster cluster, String member) {
         return eventually(member + " writes")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .until(() -> cluster.on(member).send("topic", UUID.randomUUID().toString()), result -> true)
                 .state()
                 .version();

@@ -1,9 +1,10 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.raft.RaftStatus;
+import io.distsync.error.SyncException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +31,15 @@ class RaftPauseTest {
 
             cluster.pause("a");
             long end = System.nanoTime() + PAUSE.toNanos();
-            eventually("the pause is over").until(() -> System.nanoTime() - end >= 0);
+            eventually("the pause is over")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .until(() -> System.nanoTime() - end >= 0);
             cluster.resume("a");
 
             eventually("the member still leads")
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptionsInstanceOf(SyncException.class)
                     .during(Duration.ofSeconds(2))
                     .until(() -> cluster.on("a").status().role() == RaftStatus.Role.LEADER);
             assertThat(cluster.on("a").status().term()).isEqualTo(term);

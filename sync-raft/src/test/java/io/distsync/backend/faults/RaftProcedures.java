@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.Deployment.eventually;
 import static io.distsync.backend.faults.RaftDeployment.FOUNDERS;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -142,12 +143,19 @@ final class RaftProcedures {
         cluster.form();
         IntStream.range(0, 20).forEach(i -> cluster.node("a").store("first:" + i, valueBytes));
         eventually("a warns")
+                .atMost(Deployment.PROCEDURE_TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .pollInSameThread()
                 .until(() -> String.valueOf(cluster.status("a").problem()).contains("quota"));
 
         FOUNDERS.forEach(name -> cluster.configure(name, Setting.QUOTA_BYTES, 48 * valueBytes));
         restartLeaderFirst(cluster);
         IntStream.range(0, 5).forEach(i -> cluster.node("a").store("second:" + i, valueBytes));
-        eventually("a has no problem").until(() -> cluster.status("a").problem() == null);
+        eventually("a has no problem")
+                .atMost(Deployment.PROCEDURE_TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .pollInSameThread()
+                .until(() -> cluster.status("a").problem() == null);
     }
 
     static void changeAddress(RaftDeployment cluster) {
@@ -221,6 +229,9 @@ final class RaftProcedures {
         }
         for (String name : cluster.names()) {
             eventually(name + " has a snapshot")
+                    .atMost(Deployment.PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
                     .until(() -> cluster.status(name).snapshotIndex() > index);
         }
     }

@@ -1,8 +1,8 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.Deployment.PATIENCE;
-import static io.distsync.backend.faults.Deployment.eventually;
+import static io.distsync.backend.faults.Deployment.PROCEDURE_TIMEOUT;
 import static io.distsync.backend.faults.RedisDeployment.NODES;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.LeaseOptions;
@@ -162,14 +162,18 @@ final class RedisProcedures {
         Command role = manual.next("INFO replication");
         for (RedisServer replica : replicas) {
             AtomicLong repeatNanos = new AtomicLong(System.nanoTime());
-            eventually(replica + " is a primary").until(() -> {
-                boolean promoted = String.valueOf(role.on(replica)).contains("role:master");
-                if (!promoted && System.nanoTime() - repeatNanos.get() >= 0) {
-                    failover.on(replica);
-                    repeatNanos.set(System.nanoTime() + FAILOVER_ABANDONED.toNanos());
-                }
-                return promoted;
-            });
+            eventually(replica + " is a primary")
+                    .atMost(PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
+                    .until(() -> {
+                        boolean promoted = String.valueOf(role.on(replica)).contains("role:master");
+                        if (!promoted && System.nanoTime() - repeatNanos.get() >= 0) {
+                            failover.on(replica);
+                            repeatNanos.set(System.nanoTime() + FAILOVER_ABANDONED.toNanos());
+                        }
+                        return promoted;
+                    });
             redis.awaitWork();
         }
     }
@@ -203,11 +207,15 @@ final class RedisProcedures {
         try (SyncBackend backend = redis.settings("stuck").openBackend();
                 SyncService service = SyncService.using(backend);
                 SyncLocks locks = SyncLocks.using(service);
-                LockGrant stuck = locks.tryLock(Load.LOCK, PATIENCE, options).orElseThrow()) {
+                LockGrant stuck =
+                        locks.tryLock(Load.LOCK, PROCEDURE_TIMEOUT, options).orElseThrow()) {
             long now = System.nanoTime();
             redis.history().add(new Load.Hold("stuck", stuck.token().version(), now, now));
             ResourceKind inventory = locks.inventory();
             Resource lock = eventually("both nodes wait for the lock")
+                    .atMost(PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
                     .until(
                             () -> inventory
                                     .find(Load.LOCK, ResourceQuery.defaults())
@@ -217,7 +225,11 @@ final class RedisProcedures {
             inventory.perform(Action.of("locks", lock, lock.actions().get(0)));
 
             redis.awaitWork();
-            eventually("the holder has noticed the loss").until(() -> !stuck.isValid());
+            eventually("the holder has noticed the loss")
+                    .atMost(PROCEDURE_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .pollInSameThread()
+                    .until(() -> !stuck.isValid());
         }
     }
 
@@ -225,8 +237,8 @@ final class RedisProcedures {
         redis.start(NODES);
         try (SyncBackend backend = redis.settings("owner").openBackend();
                 SyncService service =
-                        SyncService.builder(backend).timeout(PATIENCE).build()) {
-            service.map(Topic.of("room:42", String.class)).put("guest", "Ada", LeaseOptions.ttl(PATIENCE));
+                        SyncService.builder(backend).timeout(PROCEDURE_TIMEOUT).build()) {
+            service.map(Topic.of("room:42", String.class)).put("guest", "Ada", LeaseOptions.ttl(PROCEDURE_TIMEOUT));
         }
         RedisServer server = redis.primaries().get(0);
         assertThat(texts(server.call("KEYS", "*{room:42}*"))).hasSizeGreaterThan(3);

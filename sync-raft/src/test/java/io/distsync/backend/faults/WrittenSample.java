@@ -1,10 +1,12 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.error.SyncException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -59,6 +61,9 @@ record WrittenSample(String name, List<String> outcomes, StoredSample.Contents c
 
     /** Repeats a call after a typed failure, but not after a wrong answer. */
     private static <T> T answer(Callable<T> call) {
-        return eventually("the member answers").until(call, Objects::nonNull);
+        return eventually("the member answers")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(call, Objects::nonNull);
     }
 }

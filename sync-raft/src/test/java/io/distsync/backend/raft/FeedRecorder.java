@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import static io.distsync.backend.raft.TestCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;

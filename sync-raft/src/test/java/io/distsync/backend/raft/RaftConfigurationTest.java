@@ -2,10 +2,10 @@ package io.distsync.backend.raft;
 
 import static io.distsync.backend.raft.ScriptedLeader.configuration;
 import static io.distsync.backend.raft.ScriptedLeader.filler;
-import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
 import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,8 +1,8 @@
 package io.distsync.backend.raft;
 
 import static io.distsync.backend.raft.TestCluster.answer;
-import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.retrying;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;

@@ -1,10 +1,10 @@
 package io.distsync.backend.raft;
 
 import static io.distsync.backend.raft.TestCluster.answer;
-import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
 import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

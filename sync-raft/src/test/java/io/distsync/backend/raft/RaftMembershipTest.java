@@ -2,10 +2,10 @@ package io.distsync.backend.raft;
 
 import static io.distsync.backend.raft.TestCluster.answer;
 import static io.distsync.backend.raft.TestCluster.commit;
-import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.retrying;
 import static io.distsync.backend.raft.TestCluster.value;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;

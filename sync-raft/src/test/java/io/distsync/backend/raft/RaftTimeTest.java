@@ -3,8 +3,8 @@ package io.distsync.backend.raft;
 import static io.distsync.backend.raft.TestCluster.answer;
 import static io.distsync.backend.raft.TestCluster.apply;
 import static io.distsync.backend.raft.TestCluster.commit;
-import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.value;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.LeaseRule;

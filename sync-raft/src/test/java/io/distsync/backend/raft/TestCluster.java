@@ -1,8 +1,9 @@
 package io.distsync.backend.raft;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -46,7 +47,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Real members in this JVM, with their own ports and directories. The default timeouts tolerate a busy machine. */
@@ -55,7 +55,6 @@ final class TestCluster implements AutoCloseable {
     static final String TOPIC = "topic";
     static final String SNAPSHOT = "snapshot\\.\\d+_\\d+";
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final AtomicLong REQUESTS = new AtomicLong();
 
     /** The voters in the settings of the members that start next. */
@@ -315,13 +314,6 @@ final class TestCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(BOUND)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .pollInSameThread();
     }
 
     static <T> T answer(CompletionStage<T> stage) {

@@ -1,21 +1,18 @@
 package io.distsync.sample.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.cache.CacheMode;
 import io.distsync.sample.SampleApplication;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @FullBuildTest
 class CacheOnTwoNodesTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     void nodesShareLoadsAndEvictions() {
@@ -24,7 +21,7 @@ class CacheOnTwoNodesTest {
                 ConfigurableApplicationContext second = start(redis, "other")) {
             CacheController one = first.getBean(CacheController.class);
             CacheController other = second.getBean(CacheController.class);
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> one.view().mode() == CacheMode.NORMAL
                             && other.view().mode() == CacheMode.NORMAL);
 
@@ -32,7 +29,7 @@ class CacheOnTwoNodesTest {
             assertThat(other.view().storeHits()).isEqualTo(1);
 
             Product raised = one.raise("tea");
-            await().atMost(TIMEOUT).until(() -> other.read("tea").product().equals(raised));
+            eventually().until(() -> other.read("tea").product().equals(raised));
         }
     }
 

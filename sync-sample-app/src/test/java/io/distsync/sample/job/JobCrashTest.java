@@ -1,7 +1,7 @@
 package io.distsync.sample.job;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api;
 import io.distsync.sample.Browser;
@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 @FullBuildTest
 class JobCrashTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -113,7 +113,8 @@ class JobCrashTest {
 
         /** Waits until the job has a value at the JSON pointer, and returns the job. */
         JsonNode awaitJob(String pointer) {
-            return await().atMost(TIMEOUT)
+            return eventually()
+                    .atMost(PROCESS_TIMEOUT)
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreException(IllegalStateException.class) // The port is closed during the start.
                     .failFast(() -> assertThat(process.isAlive())

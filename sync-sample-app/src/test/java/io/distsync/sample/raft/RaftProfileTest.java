@@ -1,7 +1,7 @@
 package io.distsync.sample.raft;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api;
 import io.distsync.sample.Browser;
@@ -10,7 +10,6 @@ import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +26,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 @FullBuildTest
 class RaftProfileTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String READINESS = "/actuator/health/readiness";
 
     private final Map<String, String> addresses = new TreeMap<>();
@@ -48,14 +46,13 @@ class RaftProfileTest {
         assertThat(a.get(READINESS).status()).isEqualTo(503);
         Api b = start("b");
         Api c = start("c");
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() ->
                         Stream.of(a, b, c).allMatch(node -> node.get(READINESS).status() == 200));
 
         assertThat(increment(a)).isEqualTo(1);
-        await().atMost(TIMEOUT)
-                .until(() -> c.get("/api/state").json().at("/value/counter").asLong() == 1);
-        await().atMost(TIMEOUT)
+        eventually().until(() -> c.get("/api/state").json().at("/value/counter").asLong() == 1);
+        eventually()
                 .untilAsserted(() -> assertThat(b.get("/api/nodes").json().at("/nodes"))
                         .hasSize(3)
                         .filteredOn(node -> !node.at("/leaderSince").isNull())
@@ -83,13 +80,11 @@ class RaftProfileTest {
         assertThat(a.send("POST", "/actuator/syncraft/b", Map.of("address", "no port"))
                         .status())
                 .isEqualTo(400);
-        await().atMost(TIMEOUT)
-                .until(() -> a.delete("/actuator/syncraft/unknown").status() == 409);
-        await().atMost(TIMEOUT)
-                .until(() -> a.send("POST", "/actuator/syncraft/b", body).status() == 200);
+        eventually().until(() -> a.delete("/actuator/syncraft/unknown").status() == 409);
+        eventually().until(() -> a.send("POST", "/actuator/syncraft/b", body).status() == 200);
         assertThat(increment(b)).isEqualTo(2);
 
-        await().atMost(TIMEOUT).until(() -> {
+        eventually().until(() -> {
             a.delete("/actuator/syncraft/b"); // An election can interrupt the change.
             return a.get("/actuator/syncraft").json().at("/members").size() == 1;
         });
@@ -158,12 +153,11 @@ class RaftProfileTest {
 
     private static void awaitMembers(Browser browser, String... states) {
         String script = "return [...document.querySelectorAll('#raft-members .pill')].map(pill => pill.textContent)";
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(browser.script(script)).isEqualTo(List.of(states)));
+        eventually().untilAsserted(() -> assertThat(browser.script(script)).isEqualTo(List.of(states)));
     }
 
     private static long increment(Api node) {
-        return await().atMost(TIMEOUT)
+        return eventually()
                 .until(() -> node.post("/api/state/increment"), response -> response.status() != 503)
                 .json()
                 .at("/value/counter")

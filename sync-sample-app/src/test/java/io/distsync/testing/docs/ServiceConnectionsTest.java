@@ -1,7 +1,7 @@
 package io.distsync.testing.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
@@ -29,7 +29,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -180,10 +179,6 @@ class ServiceConnectionsTest {
                 .untilAsserted(() -> assertThat(node.get(path).json().at(field).asString())
                         .as(path)
                         .isEqualTo(expected));
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(1));
     }
 
     private static Api apiOf(ConfigurableApplicationContext context) {

@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import io.distsync.DistributedSync;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -14,14 +16,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.catalina.webresources.TomcatURLStreamHandlerFactory;
-import org.awaitility.Awaitility;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -63,9 +63,7 @@ public class AheadOfTimeApplication {
             SyncLeadership leadership = context.getBean(SyncLeadership.class);
             Jobs jobs = context.getBean(Jobs.class);
             context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> leadership.term("importer").isPresent() && jobs.received() > 0);
+            eventually().until(() -> leadership.term("importer").isPresent() && jobs.received() > 0);
             Map<String, String> outcome = new TreeMap<>();
             outcome.put("leads", String.valueOf(jobs.leads()));
             outcome.put("lock", jobs.lock("42"));

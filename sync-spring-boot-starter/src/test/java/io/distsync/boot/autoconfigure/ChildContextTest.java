@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -14,7 +14,6 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,8 +30,6 @@ import org.springframework.context.annotation.Configuration;
 /** Tests auto-configuration in parent and child contexts, as created by {@code SpringApplicationBuilder.child}. */
 class ChildContextTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
@@ -48,11 +45,11 @@ class ChildContextTest {
 
             service.send(AppState.class, new AppState(1, ""));
 
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(child.getBean("child", Jobs.class).received())
                                     .containsExactly(1L));
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(child.getBean("parent", Jobs.class).received())
                                     .containsExactly(1L));

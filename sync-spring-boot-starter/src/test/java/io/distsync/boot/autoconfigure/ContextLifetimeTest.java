@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
@@ -83,7 +83,7 @@ class ContextLifetimeTest {
             assertThat(isKeptAlive()).isTrue();
         });
 
-        await().until(() -> !isKeptAlive());
+        eventually().until(() -> !isKeptAlive());
     }
 
     @Test

@@ -1,8 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
-import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -27,6 +26,6 @@ public final class LibraryThreads {
     }
 
     public static void awaitNone() {
-        await().atMost(Duration.ofSeconds(20)).until(() -> names().isEmpty());
+        eventually().until(() -> names().isEmpty());
     }
 }

@@ -1,12 +1,12 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerRegistry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -20,8 +20,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 
 class LifecycleTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
@@ -81,15 +79,14 @@ class LifecycleTest {
         runner.withBean("slow", BlockingListener.class).run(context -> {
             BlockingListener slow = context.getBean(BlockingListener.class);
             context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
-            assertThat(slow.entered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(slow.entered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
             Thread stopping = new Thread(context::stop);
             stopping.start();
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> !context.getBean(SyncListenerRegistry.class).isRunning("slow.listen"));
             assertThat(slow.left).isFalse();
             slow.leave.countDown();
-            stopping.join(TIMEOUT.toMillis());
+            stopping.join(BOUND.toMillis());
             assertThat(stopping.isAlive()).isFalse();
             assertThat(slow.left).isTrue();
         });
@@ -103,7 +100,7 @@ class LifecycleTest {
                 .run(context -> {
                     BlockingListener slow = context.getBean(BlockingListener.class);
                     context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
-                    assertThat(slow.entered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    assertThat(slow.entered.await(BOUND.toSeconds(), TimeUnit.SECONDS))
                             .isTrue();
                     context.close();
                     assertThat(slow.left).isFalse();
@@ -122,7 +119,7 @@ class LifecycleTest {
         }
 
         long next() throws InterruptedException {
-            Long next = received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            Long next = received.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a delivery").isNotNull();
             return next == null ? -1 : next;
         }

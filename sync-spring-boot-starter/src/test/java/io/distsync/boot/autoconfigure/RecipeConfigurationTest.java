@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.internal.ProcessName;
@@ -79,7 +80,7 @@ class RecipeConfigurationTest {
                     .isEqualTo(1);
             CompletableFuture<LeaderTerm> elected = new CompletableFuture<>();
             context.getBean(SyncElections.class).join("importer", new TermRecorder(elected));
-            assertThat(elected).succeedsWithin(Duration.ofSeconds(10));
+            assertThat(elected).succeedsWithin(BOUND);
             SyncRegistry registry = context.getBean(SyncRegistry.class);
             registry.register(ServiceInstance.of("orders", "localhost", 8080));
             assertThat(registry.fetch("orders").all()).hasSize(1);
@@ -98,7 +99,7 @@ class RecipeConfigurationTest {
                     permit.close();
                     CompletableFuture<LeaderTerm> elected = new CompletableFuture<>();
                     context.getBean(SyncElections.class).join("importer", new TermRecorder(elected));
-                    assertThat(elected).succeedsWithin(Duration.ofSeconds(10));
+                    assertThat(elected).succeedsWithin(BOUND);
                     assertThat(elected.join().remaining()).isBetween(Duration.ofMinutes(9), Duration.ofMinutes(10));
                 });
     }
@@ -120,7 +121,7 @@ class RecipeConfigurationTest {
                     SyncElections elections = context.getBean(SyncElections.class);
                     ElectionView view = elections.observe("importer");
                     elections.join("importer", new TermRecorder(new CompletableFuture<>()));
-                    await().atMost(Duration.ofSeconds(20))
+                    eventually()
                             .untilAsserted(() -> assertThat(view.leader().map(Leader::owner))
                                     .contains("orders@orders-7f9c:"
                                             + ProcessHandle.current().pid()));

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -123,7 +123,7 @@ class StartupReportTest {
         runner.withBean(Job.class).run(context -> {
             assertThat(output).doesNotContain(NO_MODE);
             use(recipe, context);
-            await().atMost(Duration.ofSeconds(20)).until(() -> output.getAll().contains(NO_MODE));
+            eventually().until(() -> output.getAll().contains(NO_MODE));
         });
 
         assertThat(output.getAll()).containsOnlyOnce(NO_MODE);
@@ -158,7 +158,7 @@ class StartupReportTest {
     void registrationWithoutAModeWarns(CapturedOutput output) {
         runner.run(context -> {
             context.getBean(SyncRegistry.class).register(ServiceInstance.of("shop", "127.0.0.1", 80));
-            await().atMost(Duration.ofSeconds(20)).until(() -> output.getAll().contains(NO_MODE));
+            eventually().until(() -> output.getAll().contains(NO_MODE));
         });
     }
 

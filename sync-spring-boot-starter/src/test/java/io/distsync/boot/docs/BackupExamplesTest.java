@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
@@ -15,7 +15,6 @@ import io.distsync.job.SyncJobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,9 +62,9 @@ class BackupExamplesTest {
         node.withBean(SyncBackend.class, original::connect).run(context -> {
             original.node().send(Topic.of("greeting", String.class), "hello");
             SyncJobs jobs = context.getBean(SyncJobs.class);
-            await().until(() -> !jobs.fetchStatus().isEmpty());
+            eventually().until(() -> !jobs.fetchStatus().isEmpty());
             var unused = jobs.trigger("backup");
-            await().until(() -> !jobs.history("backup").isEmpty());
+            eventually().until(() -> !jobs.history("backup").isEmpty());
         });
         Path file = backupsIn(folder).get(0);
         BackupSummary first = SyncBackups.verify(file);
@@ -73,8 +72,7 @@ class BackupExamplesTest {
 
         node.withBean(SyncBackend.class, restored::connect)
                 .withPropertyValues("sync.restore.file=" + file, "sync.restore.lease-wait=0s")
-                .run(context -> await().atMost(Duration.ofMinutes(1))
-                        .until(() -> backupsIn(folder).size() == 2));
+                .run(context -> eventually().until(() -> backupsIn(folder).size() == 2));
 
         assertThat(SyncBackups.verify(file)).isEqualTo(first);
         assertThat(restored.node()

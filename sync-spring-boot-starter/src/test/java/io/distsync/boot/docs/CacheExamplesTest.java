@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -44,7 +44,7 @@ class CacheExamplesTest {
             assertThat(repository.queries).isEqualTo(1);
 
             node.run(other -> other.getBean(Catalog.class).save(new Product(1, "green tea")));
-            await().untilAsserted(() -> assertThat(catalog.find(1)).contains(new Product(1, "green tea")));
+            eventually().untilAsserted(() -> assertThat(catalog.find(1)).contains(new Product(1, "green tea")));
         });
     }
 
@@ -55,7 +55,7 @@ class CacheExamplesTest {
             SyncCache<Long, Product> elsewhere = others.cache("products", Product.class, CacheOptions.defaults());
             Supplier<Product> read =
                     () -> elsewhere.get(1L, id -> repository.findById(id).orElseThrow());
-            await().untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 Product loaded = read.get();
                 assertThat(read.get()).isSameAs(loaded);
             });
@@ -69,7 +69,7 @@ class CacheExamplesTest {
                 products.evict(1L);
             }
 
-            await().until(() -> read.get().name().equals("green tea"));
+            eventually().until(() -> read.get().name().equals("green tea"));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.ConfigFiles;
@@ -19,7 +19,6 @@ import jakarta.validation.constraints.Min;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -86,7 +85,7 @@ class ConfigurationExamplesTest {
             config.write(ConfigChange.of(config.read("default")).rollBackTo(1));
 
             assertThat(result.isApplied()).isTrue();
-            await().atMost(Duration.ofSeconds(30)).until(() -> limits.equals(List.of(10, 50, 5, 50)));
+            eventually().until(() -> limits.equals(List.of(10, 50, 5, 50)));
             assertThat(other.getBean(Admission.class).admits(49)).isTrue();
         }
     }
@@ -105,7 +104,7 @@ class ConfigurationExamplesTest {
             try (config) {
                 assertThat(limit.get()).isEqualTo(15);
                 other.write(ConfigChange.of("prod", 1).set("limit", "20"));
-                await().atMost(Duration.ofSeconds(30)).until(() -> limit.get() == 20);
+                eventually().until(() -> limit.get() == 20);
             }
         }
     }

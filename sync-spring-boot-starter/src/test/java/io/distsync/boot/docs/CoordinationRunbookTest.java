@@ -1,7 +1,8 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.autoconfigure.WholeApplication;
 import io.distsync.election.Candidacy;
@@ -37,7 +38,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +54,6 @@ import tools.jackson.databind.json.JsonMapper;
 @ServerTest
 class CoordinationRunbookTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Pattern CURL = Pattern.compile(
             "curl \\S+ '?localhost:8080([^'\\s]+)'?(?: -H 'Content-Type: application/json' \\\\\\s+-d '([^']+)')?");
 
@@ -213,10 +212,6 @@ class CoordinationRunbookTest {
             assertThat(shards.at("/problems/0").asString()).isEqualTo("3 of 4 shards have no owner.");
             assertThat(shards.at("/details/members/0/maxShards").asInt()).isOne();
         }
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(10));
     }
 
     /** Returns the {@code curl} commands between a heading and the next one. */

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
@@ -284,7 +284,7 @@ class EventExamplesTest {
 
         Subscription subscription = events.subscribe(Version.ABSENT, deposits, received::add, failures::add);
 
-        await().until(() -> !received.isEmpty());
+        eventually().until(() -> !received.isEmpty());
         subscription.close();
         assertThat(failures).isEmpty();
         assertThat(received)
@@ -315,8 +315,7 @@ class EventExamplesTest {
         events.erase("account-7", 2);
         try (Projection upgraded =
                 new Beans().bookingProjection(events, bookings).start(elections)) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> upgraded.status().active().number() > 1);
+            eventually().until(() -> upgraded.status().active().number() > 1);
         }
         assertThat(jdbc.queryForList(
                         "SELECT cents FROM booking WHERE generation = (SELECT generation FROM sync_read_model WHERE name = 'bookings')",

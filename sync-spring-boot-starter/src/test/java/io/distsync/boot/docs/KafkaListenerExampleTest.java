@@ -1,6 +1,6 @@
 package io.distsync.boot.docs;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -11,7 +11,6 @@ import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,12 +82,12 @@ class KafkaListenerExampleTest {
                                 context.getBean(SyncService.class).map(Topic.of("prices", Price.class));
 
                         prices.put("tea", new Price(250));
-                        await().atMost(Duration.ofMinutes(1)).until(() -> index.equals(Map.of("tea", new Price(250))));
+                        eventually().until(() -> index.equals(Map.of("tea", new Price(250))));
                         prices.remove("tea");
-                        await().atMost(Duration.ofMinutes(1)).until(index::isEmpty);
+                        eventually().until(index::isEmpty);
 
                         List<Long> offsets = context.getBean(BrokenListener.class).offsets;
-                        await().atMost(Duration.ofMinutes(1)).until(() -> offsets.contains(1L));
+                        eventually().until(() -> offsets.contains(1L));
                     });
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -61,11 +61,12 @@ class MapListenerExampleTest {
                         Carts carts = context.getBean(Carts.class);
                         carts.save("us/bob", new Cart(1));
                         carts.save("eu/ann", new Cart(2));
-                        await().until(() -> !shown.isEmpty());
+                        eventually().until(() -> !shown.isEmpty());
 
                         other.map(carts.carts().topic()).remove("eu/ann");
 
-                        await().untilAsserted(
+                        eventually()
+                                .untilAsserted(
                                         () -> assertThat(shown).containsExactly(new Cart(2), Change.Cause.DELETE));
                     });
         }

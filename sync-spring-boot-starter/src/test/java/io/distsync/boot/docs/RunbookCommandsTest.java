@@ -1,5 +1,6 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -11,7 +12,6 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.redis.RespClient;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.lettuce.core.RedisURI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 @FullBuildTest
 class RunbookCommandsTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final Pattern BLOCK = Pattern.compile("^```bash\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -44,7 +42,7 @@ class RunbookCommandsTest {
             List<String> failed = new ArrayList<>();
             for (String command : commands) {
                 service.send(AppState.class, new AppState(1, "one"));
-                LockGrant grant = locks.tryLock("order:42", TIMEOUT).orElseThrow();
+                LockGrant grant = locks.tryLock("order:42", BOUND).orElseThrow();
                 try {
                     cli.call(words(command));
                 } catch (RespClient.RedisError e) {

@@ -1,7 +1,8 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncMap;
@@ -48,8 +49,6 @@ import tools.jackson.databind.JsonNode;
 @ServerTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RunbookDataTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(30);
 
     record Paid(long amount) {}
 
@@ -106,7 +105,7 @@ class RunbookDataTest {
             runbook.act(topic);
 
             assertThat(topic.toString()).doesNotContain("secret");
-            await().atMost(BOUND)
+            eventually()
                     .until(() -> service.status().notCurrent().isEmpty()
                             && view.versioned().present());
         }
@@ -142,8 +141,7 @@ class RunbookDataTest {
         worker.getBean(SyncJobs.class)
                 .schedule("reminders", JobSchedule.of("tomorrow", now -> now.plus(Duration.ofDays(1))), run -> {});
         RunbookRequests runbook = new RunbookRequests(operator, "Topics take too much space");
-        await().atMost(BOUND)
-                .until(() -> runbook.get("jobs?id=reminders@default").has("actions"));
+        eventually().until(() -> runbook.get("jobs?id=reminders@default").has("actions"));
         redis.call("CONFIG", "SET", "maxmemory", "15mb");
         try {
             assertThat(runbook.act("jobs", "reminders@default", "pause").toString())
@@ -156,7 +154,7 @@ class RunbookDataTest {
 
             assertThat(runbook.get("topics?id=room:42").at("/details/entries").asInt(-1))
                     .isZero();
-            await().atMost(BOUND)
+            eventually()
                     .until(() -> runbook.act("jobs", "reminders@default", "pause")
                             .toString()
                             .contains("\"applied\""));
@@ -190,7 +188,7 @@ class RunbookDataTest {
         runbook.read(page -> page.findValuesAsString("name").contains("invoices"));
         runbook.act(runbook.read(job -> job.has("actions")));
 
-        await().atMost(BOUND).until(() -> runs.get() == 1);
+        eventually().until(() -> runs.get() == 1);
     }
 
     @Test
@@ -203,7 +201,7 @@ class RunbookDataTest {
                         page.at("/resources/0/details/mode").asString("").equals("NORMAL"))
                 .at("/resources/0"));
 
-        await().atMost(BOUND).until(() -> "new".equals(products.get("tea", key -> "new")));
+        eventually().until(() -> "new".equals(products.get("tea", key -> "new")));
     }
 
     @Test
@@ -247,7 +245,7 @@ class RunbookDataTest {
             runbook.act(failed);
 
             assertThat(failed.at("/details/lagEvents").asInt()).isEqualTo(2);
-            await().atMost(BOUND).until(() -> totals.get("last").equals(Optional.of(2L)));
+            eventually().until(() -> totals.get("last").equals(Optional.of(2L)));
         }
     }
 

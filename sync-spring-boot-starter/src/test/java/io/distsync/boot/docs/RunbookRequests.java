@@ -1,14 +1,13 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -47,7 +46,7 @@ final class RunbookRequests {
     JsonNode read(Predicate<JsonNode> test) {
         MatchResult command = remaining.remove();
         assertThat(command.group(2)).as("the body of %s", command.group()).isNull();
-        return await().atMost(Duration.ofSeconds(30)).until(() -> send(request(command)), test);
+        return eventually().until(() -> send(request(command)), test);
     }
 
     /** Sends the next command, which acts. Its placeholders take their values from the action of that name in the resource. */

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncOwnRegistration;
@@ -13,7 +13,6 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.SyncShards;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
@@ -82,23 +81,21 @@ class ShardExamplesTest {
                         "sync.registry.host=127.0.0.1")
                 .withBean(Invoices.class)
                 .withUserConfiguration(Billing.class, Routing.class)
-                .run(context -> await().atMost(Duration.ofSeconds(30))
-                        .pollInterval(Duration.ofMillis(5))
-                        .untilAsserted(() -> {
-                            assertThat(context.getBean(Invoices.class).shards).hasSize(64);
-                            assertThat(context.getBean(Balancer.class).choose("tenant-42"))
-                                    .isEqualTo(context.getBean(SyncOwnRegistration.class)
-                                            .current()
-                                            .instance());
-                            try (SyncShards other = SyncShards.using(nodes.node())) {
-                                assertThat(other.observe("tenants").owners())
-                                        .isEqualTo(context.getBean(SyncShardGroups.class)
-                                                .group("tenants")
-                                                .whenLoaded()
-                                                .join()
-                                                .owners())
-                                        .hasSize(64);
-                            }
-                        }));
+                .run(context -> eventually().untilAsserted(() -> {
+                    assertThat(context.getBean(Invoices.class).shards).hasSize(64);
+                    assertThat(context.getBean(Balancer.class).choose("tenant-42"))
+                            .isEqualTo(context.getBean(SyncOwnRegistration.class)
+                                    .current()
+                                    .instance());
+                    try (SyncShards other = SyncShards.using(nodes.node())) {
+                        assertThat(other.observe("tenants").owners())
+                                .isEqualTo(context.getBean(SyncShardGroups.class)
+                                        .group("tenants")
+                                        .whenLoaded()
+                                        .join()
+                                        .owners())
+                                .hasSize(64);
+                    }
+                }));
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncJob;
@@ -55,7 +55,7 @@ class ShedLockMigrationExampleTest {
                 .withUserConfiguration(Reporting.class);
         node.run(context -> {
             context.getBean(SyncJobs.class).trigger("report");
-            await().until(() -> written.get() == 1);
+            eventually().until(() -> written.get() == 1);
 
             node.run(other -> other.getBean(Reporting.class).writeReport());
 
@@ -93,7 +93,7 @@ class ShedLockMigrationExampleTest {
                 .withUserConfiguration(CalledDirectly.class)
                 .run(context -> {
                     context.getBean(SyncJobs.class).trigger("report");
-                    await().until(() -> started.get() == 1);
+                    eventually().until(() -> started.get() == 1);
 
                     context.getBean(CalledDirectly.class).writeReport();
 

@@ -1,7 +1,7 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
 import io.distsync.SyncService;
@@ -32,8 +32,6 @@ import org.springframework.context.annotation.Import;
 /** Runs the documented examples that need Spring. {@code DocumentationTest} checks that both copies match. */
 class SpringExamplesTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     @AutoClose
     private final ExampleNodes nodes = new ExampleNodes();
 
@@ -63,7 +61,7 @@ class SpringExamplesTest {
             service.send(AppState.class, new AppState(1, "sent"));
             service.send(new Topics().lobby(), new Room(List.of("ada")));
 
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(display.shown).contains(new AppState(1, "sent"), new Room(List.of("ada"))));
         });
@@ -99,7 +97,7 @@ class SpringExamplesTest {
                 .run(context -> {
                     Imports imports = context.getBean(Imports.class);
 
-                    await().atMost(TIMEOUT).until(() -> imports.done().contains("begins importer"));
+                    eventually().until(() -> imports.done().contains("begins importer"));
                     imports.importNext();
                     imports.cleanUp();
 
@@ -125,7 +123,7 @@ class SpringExamplesTest {
 
                     own.current().update(instance -> instance.withWeight(1));
 
-                    await().atMost(TIMEOUT)
+                    eventually()
                             .untilAsserted(() -> assertThat(
                                             context.getBean(Balancer.class).choose())
                                     .isEqualTo(own.current().instance()));

@@ -1,5 +1,6 @@
 package io.distsync.boot.docs;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.DistributedSync;
@@ -26,8 +27,6 @@ import reactor.core.scheduler.Schedulers;
 
 /** The examples of docs/recipes/streams.md. */
 class StreamExamplesTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @AutoClose
     private final ExampleNodes nodes = new ExampleNodes();
@@ -62,7 +61,7 @@ class StreamExamplesTest {
     void timeWindow() {
         Flux<Long> perSecond = sales.window(Duration.ofSeconds(1)).flatMapSequential(Flux::count);
 
-        assertThat(perSecond.reduce(Long::sum).block(TIMEOUT)).isEqualTo(4);
+        assertThat(perSecond.reduce(Long::sum).block(BOUND)).isEqualTo(4);
     }
 
     @Test
@@ -70,7 +69,7 @@ class StreamExamplesTest {
         Flux<Long> perMinute = events.windowUntilChanged(event -> event.time().truncatedTo(ChronoUnit.MINUTES))
                 .concatMap(Flux::count);
 
-        assertThat(perMinute.reduce(Long::sum).block(TIMEOUT)).isEqualTo(4);
+        assertThat(perMinute.reduce(Long::sum).block(BOUND)).isEqualTo(4);
     }
 
     @Test
@@ -104,7 +103,7 @@ class StreamExamplesTest {
 
         assertThat(revenueByItem
                         .collectMap(Map.Entry::getKey, Map.Entry::getValue)
-                        .block(TIMEOUT))
+                        .block(BOUND))
                 .isEqualTo(Map.of("tea", 1_100L, "coffee", 200L));
     }
 
@@ -118,7 +117,7 @@ class StreamExamplesTest {
             Flux<String> headlines =
                     Flux.combineLatest(states, revenue, (latest, total) -> latest.note() + ": " + total);
 
-            assertThat(headlines.hasElement("summer: 1300").block(TIMEOUT)).isTrue();
+            assertThat(headlines.hasElement("summer: 1300").block(BOUND)).isTrue();
         }
     }
 
@@ -156,6 +155,6 @@ class StreamExamplesTest {
     }
 
     private static <T> List<T> all(Flux<T> flux) {
-        return flux.collectList().blockOptional(TIMEOUT).orElseThrow();
+        return flux.collectList().blockOptional(BOUND).orElseThrow();
     }
 }

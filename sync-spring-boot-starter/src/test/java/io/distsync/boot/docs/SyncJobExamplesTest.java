@@ -1,8 +1,8 @@
 package io.distsync.boot.docs;
 
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 import io.distsync.boot.EachShard;
@@ -89,7 +89,7 @@ class SyncJobExamplesTest {
                     Instant due = jobs.trigger("invoices");
                     jobs.trigger("interest");
 
-                    await().untilAsserted(() -> {
+                    eventually().untilAsserted(() -> {
                         assertThat(context.getBean(Invoices.class).sent).contains(due, 0, 1);
                         assertThat(jobs.history("interest"))
                                 .extracting(JobRecord::outcome)

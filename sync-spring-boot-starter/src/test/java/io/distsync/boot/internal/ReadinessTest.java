@@ -1,8 +1,8 @@
 package io.distsync.boot.internal;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
@@ -83,7 +83,9 @@ class ReadinessTest {
 
     @Test
     void blockedRunnerDelaysScheduledRunsOnlyUntilTheTimeout() {
-        run(context -> await().untilAsserted(() -> verify(jobs).start()), "--sync.lifecycle.readiness-timeout=50ms")
+        run(
+                        context -> eventually().untilAsserted(() -> verify(jobs).start()),
+                        "--sync.lifecycle.readiness-timeout=50ms")
                 .close();
     }
 

@@ -1,8 +1,8 @@
 package io.distsync.boot.test;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -32,8 +32,6 @@ import org.springframework.test.annotation.DirtiesContext;
 
 /** Tests that the store is cleared between test methods that share a context. */
 class AutoConfigureSyncTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     abstract static class Cases {
 
@@ -88,7 +86,7 @@ class AutoConfigureSyncTest {
             for (int i = 1; i <= 100; i++) {
                 service.send(Orders.class, new Orders(i));
             }
-            await().atMost(TIMEOUT).until(() -> !jobs.received().isEmpty());
+            eventually().until(() -> !jobs.received().isEmpty());
             assertThat(jobs.received().get(0)).isEqualTo(1);
         }
 

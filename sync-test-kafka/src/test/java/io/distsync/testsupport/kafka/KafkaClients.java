@@ -1,5 +1,7 @@
 package io.distsync.testsupport.kafka;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,8 +28,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Test operations on a broker, using Kafka's own clients. */
 final class KafkaClients {
-
-    private static final Duration WITHIN = Duration.ofSeconds(30);
 
     private final KafkaBroker broker;
 
@@ -98,7 +98,7 @@ final class KafkaClients {
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest",
                 ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         List<String> values = new ArrayList<>();
-        long end = System.nanoTime() + WITHIN.toNanos();
+        long end = System.nanoTime() + BOUND.toNanos();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
@@ -120,7 +120,7 @@ final class KafkaClients {
 
     private static <T> T get(KafkaFuture<T> future) {
         try {
-            return future.get(WITHIN.toSeconds(), TimeUnit.SECONDS);
+            return future.get(BOUND.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError(e);
         }

@@ -1,5 +1,7 @@
 package io.distsync.testsupport.postgres;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** Runs external programs. PostgreSQL and PgBouncer refuse to run as root, so root runs them as {@code nobody}. */
 final class Programs {
@@ -121,12 +122,10 @@ final class Programs {
 
     /** Waits for up to a minute, which allows for crash recovery on a busy machine. */
     static void await(String description, Callable<Boolean> condition) {
-        Awaitility.await(description)
+        eventually(description)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(1))
                 .until(condition);
     }
 

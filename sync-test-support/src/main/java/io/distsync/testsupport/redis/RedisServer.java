@@ -1,5 +1,7 @@
 package io.distsync.testsupport.redis;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.ServerAccess;
 import java.io.File;
@@ -136,7 +138,7 @@ public final class RedisServer implements AutoCloseable {
                 throw e;
             }
         }
-        running.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+        running.onExit().orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join();
         process = null;
     }
 

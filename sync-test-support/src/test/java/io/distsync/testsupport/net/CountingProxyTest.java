@@ -1,7 +1,7 @@
 package io.distsync.testsupport.net;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.redis.RedisServer;
@@ -48,7 +48,7 @@ class CountingProxyTest {
                 second.call("PING");
                 assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(100));
             }
-            await().until(() -> proxy.connections() == 0);
+            eventually().until(() -> proxy.connections() == 0);
             assertThat(proxy.traffic().peakConnections()).isEqualTo(2);
         }
     }

@@ -1,9 +1,9 @@
 package io.distsync.testsupport.postgres;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.postgres.PostgresServer.Replication;
@@ -167,9 +167,10 @@ class PostgresOperationsTest {
 
             jvm.destroyForcibly();
 
-            await().until(() -> Files.notExists(data));
-            await().until(() ->
-                    processes.stream().allMatch(each -> each.info().command().isEmpty()));
+            eventually().until(() -> Files.notExists(data));
+            eventually()
+                    .until(() -> processes.stream()
+                            .allMatch(each -> each.info().command().isEmpty()));
         } finally {
             jvm.destroyForcibly();
         }

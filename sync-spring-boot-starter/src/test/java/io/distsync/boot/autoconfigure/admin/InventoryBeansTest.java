@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.admin;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.admin.Action;
@@ -48,7 +48,7 @@ class InventoryBeansTest {
     @ExtendWith(OutputCaptureExtension.class)
     void entryOfANodeIsNoWorkOfTheApplication(CapturedOutput output) {
         runner.withPropertyValues(EXPOSED).run(context -> {
-            await().until(() -> list(context, "nodes").size() == 1);
+            eventually().until(() -> list(context, "nodes").size() == 1);
 
             assertThat(context.getBean(SyncService.class).status().topics()).isEmpty();
             assertThat(output).doesNotContain("sync.mode is not set");
@@ -60,7 +60,7 @@ class InventoryBeansTest {
         runner.withConfiguration(AutoConfigurations.of(SyncTestAutoConfiguration.class))
                 .withPropertyValues(EXPOSED)
                 .run(context -> {
-                    await().until(() -> list(context, "nodes").size() == 1);
+                    eventually().until(() -> list(context, "nodes").size() == 1);
 
                     context.getBean(SyncTestStore.class).reset();
 

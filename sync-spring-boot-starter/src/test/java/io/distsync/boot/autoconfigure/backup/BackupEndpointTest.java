@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.backup;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
@@ -138,7 +138,9 @@ class BackupEndpointTest {
     }
 
     private JsonNode awaitEnd() {
-        return await().until(this::status, status -> !status.has("running")).get("last");
+        return eventually()
+                .until(this::status, status -> !status.has("running"))
+                .get("last");
     }
 
     @ParameterizedTest

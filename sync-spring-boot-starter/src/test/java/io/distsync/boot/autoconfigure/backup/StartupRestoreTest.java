@@ -1,9 +1,9 @@
 package io.distsync.boot.autoconfigure.backup;
 
 import static io.distsync.boot.autoconfigure.backup.TestStore.VISITS;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -282,7 +282,7 @@ class StartupRestoreTest {
 
             SyncBackups.of(store.backend()).restore(file, RestoreOptions.defaults());
 
-            await().until(() -> view.isDone() && view.join().get() == 7);
+            eventually().until(() -> view.isDone() && view.join().get() == 7);
             assertThat(visit(context).value()).isEqualTo(8);
             assertThat(service.status().backend().unreachableSince()).isNull();
         }
@@ -294,7 +294,7 @@ class StartupRestoreTest {
         store.disconnect();
         try (var context = startOwnService()) {
             store.reconnect();
-            await().until(context.getBean(SyncService.class)::isClosed);
+            eventually().until(context.getBean(SyncService.class)::isClosed);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -355,7 +356,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     void assertAllNodesRead(Price expected, Function<Prices, Price> read) {
         for (int node = 0; node < nodes.size(); node++) {
             Prices prices = prices(node);
-            eventually(() -> assertThat(read.apply(prices)).isEqualTo(expected));
+            eventually().untilAsserted(() -> assertThat(read.apply(prices)).isEqualTo(expected));
         }
     }
 

@@ -1,18 +1,16 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.SyncCaches;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -45,8 +43,9 @@ abstract class CachingNodes {
         for (String name : List.of(Prices.STRICT, Prices.SETTLING, Drafts.CACHE)) {
             nodes.forEach(node -> node.getBean(SyncCacheManager.class).getCache(name));
         }
-        nodes.forEach(node -> eventually(
-                () -> assertThat(node.getBean(SyncCaches.class).mode()).isEqualTo(CacheMode.NORMAL)));
+        nodes.forEach(node -> eventually()
+                .untilAsserted(
+                        () -> assertThat(node.getBean(SyncCaches.class).mode()).isEqualTo(CacheMode.NORMAL)));
     }
 
     @AfterAll
@@ -98,13 +97,6 @@ abstract class CachingNodes {
 
     Cache cache(int node) {
         return nodes.get(node).getBean(SyncCacheManager.class).getCache(Prices.STRICT);
-    }
-
-    static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(30))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(assertion);
     }
 
     @Configuration(proxyBeanMethods = false)

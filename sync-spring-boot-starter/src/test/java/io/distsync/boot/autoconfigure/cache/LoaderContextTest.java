@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.cache.CacheLookup;
@@ -120,7 +120,7 @@ class LoaderContextTest {
             assertThat(tenants.sharedFuture(4).join()).isEqualTo("acme");
             assertThat(tenants.refreshed()).isEqualTo("acme");
             TENANT.set("later");
-            await().pollInSameThread().until(() -> !tenants.refreshed().equals("acme"));
+            eventually().pollInSameThread().until(() -> !tenants.refreshed().equals("acme"));
             assertThat(tenants.refreshed()).isEqualTo("later");
         });
         assertThat(output).doesNotContain("thread-local");

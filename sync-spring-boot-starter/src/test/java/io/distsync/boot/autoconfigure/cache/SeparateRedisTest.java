@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -63,7 +64,7 @@ class SeparateRedisTest {
                     .run(context -> {
                         Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
                         awaitMode(context, CacheMode.NORMAL, Status.UP);
-                        CachingNodes.eventually(() -> {
+                        eventually().untilAsserted(() -> {
                             cache.put("tea", List.of(1, 2));
                             assertThat((List<?>) separate.call("KEYS", "*tea*"))
                                     .singleElement()
@@ -104,7 +105,7 @@ class SeparateRedisTest {
                     .rootCause()
                     .hasMessageContaining("sync.cache.redis.allow-undetected-failovers"));
             runner.withPropertyValues("sync.cache.redis.allow-undetected-failovers=true")
-                    .run(context -> CachingNodes.eventually(() -> {
+                    .run(context -> eventually().untilAsserted(() -> {
                         context.getBean(SyncCacheManager.class)
                                 .getCache("prices")
                                 .put("tea", 1);
@@ -116,7 +117,7 @@ class SeparateRedisTest {
     private static void awaitMode(ApplicationContext context, CacheMode mode, Status status) {
         MeterRegistry registry = new SimpleMeterRegistry();
         context.getBean("syncCacheMeters", MeterBinder.class).bindTo(registry);
-        CachingNodes.eventually(() -> {
+        eventually().untilAsserted(() -> {
             Health health = context.getBean(SyncHealthIndicator.class).health();
             assertThat(health.getStatus()).isEqualTo(status);
             assertThat(health.getDetails().get("caches")).asString().contains(mode.name());

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -84,7 +85,9 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
         Set<Thread> callers = ConcurrentHashMap.newKeySet();
         Supplier<Price> body = () -> {
             calls.incrementAndGet();
-            eventually(() -> assertThat(callers).hasSize(100).noneMatch(it -> it.getState() == Thread.State.RUNNABLE));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(callers).hasSize(100).noneMatch(it -> it.getState() == Thread.State.RUNNABLE));
             return OLD;
         };
 
@@ -149,7 +152,8 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
 
         Cache other = nodes.get(1).getBean(SyncCacheManager.class).getCache(Prices.SETTLING);
         assertThat(prices(0).readSettling(key, this::select)).isEqualTo(OLD);
-        eventually(() -> assertThat(other.get(key, Price.class)).isEqualTo(sharesValues() ? OLD : null));
+        eventually()
+                .untilAsserted(() -> assertThat(other.get(key, Price.class)).isEqualTo(sharesValues() ? OLD : null));
 
         prices(0).evictSettling(key);
 
@@ -296,7 +300,7 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
         assertThat(cache.evictIfPresent(key)).isFalse();
 
         cache.put(key, OLD);
-        eventually(() -> assertThat(cache.get(key)).isNotNull());
+        eventually().untilAsserted(() -> assertThat(cache.get(key)).isNotNull());
         assertThat(cache.invalidate()).isTrue();
         assertThat(cache.get(key)).isNull();
     }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.local.LocalSyncBackend;
@@ -159,7 +160,7 @@ class SyncCacheAutoConfigurationTest {
 
                 new CachesEndpoint(idle.getBeansOfType(CacheManager.class)).clearCaches();
 
-                CachingNodes.eventually(() -> assertThat(cache.get("tea")).isNull());
+                eventually().untilAsserted(() -> assertThat(cache.get("tea")).isNull());
             }));
         }
     }

@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.cache.Items.Operation;
@@ -7,7 +9,6 @@ import io.distsync.cache.SyncCache;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -143,14 +144,15 @@ class TransactionMatrixTest extends CachingNodes {
                         () -> new TransactionTemplate(transactions).execute(status -> {
                             Thread thread = new Thread(waiter);
                             thread.start();
-                            eventually(() -> assertThat(thread.getState())
-                                    .isIn(Thread.State.WAITING, Thread.State.TIMED_WAITING));
+                            eventually()
+                                    .untilAsserted(() -> assertThat(thread.getState())
+                                            .isIn(Thread.State.WAITING, Thread.State.TIMED_WAITING));
                             status.setRollbackOnly();
                             return NEW;
                         }));
 
         assertThat(own).isEqualTo(NEW);
-        assertThat(waiter).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(OLD);
+        assertThat(waiter).succeedsWithin(BOUND).isEqualTo(OLD);
     }
 
     @Test
@@ -165,7 +167,7 @@ class TransactionMatrixTest extends CachingNodes {
         Mono<String> load = ((Items) items.getProxy())
                 .loadMono(key, () -> Mono.just(row(key)).delayUntil(value -> Mono.fromFuture(gate)));
         // After the miss, Spring calls the method on the thread of the subscriber.
-        eventually(() -> assertThat(near.statistics().misses()).isGreaterThan(misses));
+        eventually().untilAsserted(() -> assertThat(near.statistics().misses()).isGreaterThan(misses));
 
         new TransactionTemplate(transactions).executeWithoutResult(status -> {
             jdbc.update("update item set name = ? where id = ?", NEW, key);
@@ -268,8 +270,10 @@ class TransactionMatrixTest extends CachingNodes {
         }
         boolean refused = finish(gate, result);
         String cached = caches.get(0).get(key, String.class);
-        eventually(() -> assertThat(caches)
-                .allSatisfy(cache -> assertThat(cache.get(key, String.class)).isEqualTo(cached)));
+        eventually()
+                .untilAsserted(() -> assertThat(caches)
+                        .allSatisfy(cache ->
+                                assertThat(cache.get(key, String.class)).isEqualTo(cached)));
         return new Outcome(row(key), cached, exposed, refused);
     }
 

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -10,7 +10,6 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,8 +25,6 @@ import org.springframework.context.ApplicationListener;
 
 /** Tests Spring Cloud's registration events and lifecycle callbacks. */
 class RegistrationEventsTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncService otherNode = SyncService.using(store);
@@ -90,7 +87,7 @@ class RegistrationEventsTest {
         Steps steps = new Steps();
         contexts.withBean(Steps.class, () -> steps).withBean(OtherLibrary.class).run(context -> {
             assertThat(steps.calls).containsExactly("before start", "after start");
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(orders())
                             .singleElement()
                             .returns(Map.of("before start", "done", "after start", "done"), ServiceInstance::metadata));

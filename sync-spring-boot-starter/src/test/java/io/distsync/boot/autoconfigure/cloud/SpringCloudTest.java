@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doReturn;
@@ -61,8 +62,6 @@ import org.springframework.context.annotation.Bean;
 
 /** Tests the registry through Spring Cloud's interfaces. A second node registers the instances. */
 class SpringCloudTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncService otherNode = SyncService.using(store);
@@ -135,7 +134,7 @@ class SpringCloudTest {
                     assertThat(client.getInstances("misspelt")).isEmpty();
 
                     assertThat(client.getServices()).containsExactly("orders", "shop");
-                    assertThat(reactive.getServices().collectList().block(TIMEOUT))
+                    assertThat(reactive.getServices().collectList().block(BOUND))
                             .containsExactly("orders", "shop");
                 });
     }
@@ -157,7 +156,7 @@ class SpringCloudTest {
         contexts.run(context -> assertThat(context.getBean(ReactiveDiscoveryClient.class)
                         .getInstances("orders")
                         .collectList()
-                        .block(TIMEOUT))
+                        .block(BOUND))
                 .singleElement()
                 .returns("a", org.springframework.cloud.client.ServiceInstance::getInstanceId));
     }
@@ -170,7 +169,7 @@ class SpringCloudTest {
             assertThat(choose(context, "orders", 10)).isEqualTo(Map.of("a", 5, "b", 5));
 
             leaving.close();
-            await().atMost(TIMEOUT).until(() -> choose(context, "orders", 2).equals(Map.of("a", 2)));
+            eventually().until(() -> choose(context, "orders", 2).equals(Map.of("a", 2)));
             assertThat(choose(context, "orders", 10)).isEqualTo(Map.of("a", 10));
         });
     }
@@ -228,7 +227,7 @@ class SpringCloudTest {
 
                 assertThat(client.getBean(ServiceInstanceListSupplier.class)
                                 .get()
-                                .blockFirst(TIMEOUT))
+                                .blockFirst(BOUND))
                         .singleElement()
                         .returns("application", org.springframework.cloud.client.ServiceInstance::getInstanceId);
             }
@@ -259,7 +258,7 @@ class SpringCloudTest {
                     assertThat(context.getBean(ReactiveDiscoveryClient.class)
                                     .getInstances("my users")
                                     .collectList()
-                                    .block(TIMEOUT))
+                                    .block(BOUND))
                             .isEmpty();
                 });
     }

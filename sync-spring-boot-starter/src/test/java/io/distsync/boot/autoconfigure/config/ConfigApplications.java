@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.boot.ConfigFiles;
 import io.distsync.boot.LiveProperties;
@@ -13,11 +13,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -118,9 +116,5 @@ abstract class ConfigApplications {
     @AfterEach
     void stopApplications() {
         contexts.forEach(ConfigurableApplicationContext::close);
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5));
     }
 }

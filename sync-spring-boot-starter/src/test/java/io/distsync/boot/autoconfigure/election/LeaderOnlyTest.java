@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.election;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.LeaderOnly;
@@ -52,8 +53,6 @@ import reactor.core.publisher.Mono;
  */
 class LeaderOnlyTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     private final ControllableBackend store = new ControllableBackend();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -77,23 +76,23 @@ class LeaderOnlyTest {
 
     private static void awaitLeader(ApplicationContext context) {
         SyncLeadership leadership = context.getBean(SyncLeadership.class);
-        await().atMost(TIMEOUT).until(() -> leadership.term("importer").isPresent());
+        eventually().until(() -> leadership.term("importer").isPresent());
     }
 
     @Test
     void scheduledJobMovesToNextLeader() {
         nodes.withUserConfiguration(Scheduling.class).run(one -> {
             Importer first = one.getBean(Importer.class);
-            await().atMost(TIMEOUT).until(() -> first.runs().size() >= 3);
+            eventually().until(() -> first.runs().size() >= 3);
             nodes.withUserConfiguration(Scheduling.class).run(two -> {
                 Importer second = two.getBean(Importer.class);
                 int before = first.runs().size();
-                await().atMost(TIMEOUT).until(() -> first.runs().size() >= before + 10);
+                eventually().until(() -> first.runs().size() >= before + 10);
                 assertThat(second.runs()).isEmpty();
 
                 one.getSourceApplicationContext().close();
 
-                await().atMost(TIMEOUT).until(() -> second.runs().size() >= 3);
+                eventually().until(() -> second.runs().size() >= 3);
                 assertThat(second.runs().get(0))
                         .isGreaterThan(first.runs().get(first.runs().size() - 1));
             });
@@ -147,7 +146,7 @@ class LeaderOnlyTest {
                         .hasMessageContaining("is not the leader of 'importer'")
                         .hasMessageContaining("Importer.refused() was not called");
                 assertThat(other.refusedLater())
-                        .failsWithin(TIMEOUT)
+                        .failsWithin(BOUND)
                         .withThrowableThat()
                         .withCauseInstanceOf(NotLeaderException.class);
                 assertThat(other.runs()).isEmpty();
@@ -181,7 +180,7 @@ class LeaderOnlyTest {
     void publishesGrantedAndRevokedEvents() {
         List<Object> events = new CopyOnWriteArrayList<>();
         nodes.withBean(EventRecorder.class, () -> new EventRecorder(events)).run(context -> {
-            await().atMost(TIMEOUT).until(() -> events.size() == 1);
+            eventually().until(() -> events.size() == 1);
             assertThat(events).singleElement().isInstanceOf(LeadershipGranted.class);
         });
         assertThat(events).hasSize(2);
@@ -207,7 +206,7 @@ class LeaderOnlyTest {
     void lazyBeanJoinsOnFirstCall() {
         contexts.withUserConfiguration(LazyNode.class).run(context -> {
             Importer importer = context.getBean(Importer.class);
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 importer.importNext();
                 assertThat(importer.runs()).isNotEmpty();
             });
@@ -233,7 +232,7 @@ class LeaderOnlyTest {
                 .withBean(RevocationBarrier.class, () -> new RevocationBarrier(together, ended))
                 .run(context -> {
                     SyncLeadership leadership = context.getBean(SyncLeadership.class);
-                    await().atMost(TIMEOUT)
+                    eventually()
                             .until(() -> leadership.term("one").isPresent()
                                     && leadership.term("two").isPresent());
                 });

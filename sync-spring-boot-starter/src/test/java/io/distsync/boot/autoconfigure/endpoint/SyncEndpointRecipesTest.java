@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.endpoint;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.ControllableBackend;
@@ -100,8 +101,7 @@ class SyncEndpointRecipesTest {
             context.getBean(SyncElections.class).observe("importer");
             registry.register(
                     ServiceInstance.of("orders", "10.0.0.7", 8080).withId("a").withMetadata(Map.of("version", "2.1")));
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> registry.instances("orders").available().size() == 1);
+            eventually().until(() -> registry.instances("orders").available().size() == 1);
 
             ServiceDescriptor shown = endpoint.service(null, null);
 
@@ -142,9 +142,10 @@ class SyncEndpointRecipesTest {
                 @Override
                 public void revoked(LeaderTerm term, RevocationReason reason) {}
             });
-            String token = elected.get(20, TimeUnit.SECONDS).token().toString();
+            String token =
+                    elected.get(BOUND.toSeconds(), TimeUnit.SECONDS).token().toString();
 
-            await().atMost(Duration.ofSeconds(20))
+            eventually()
                     .untilAsserted(() -> assertThat(endpoint.service(null, null).elections())
                             .singleElement()
                             .satisfies(election -> {
@@ -171,8 +172,7 @@ class SyncEndpointRecipesTest {
             for (String id : List.of("a", "b", "c")) {
                 registry.register(ServiceInstance.of("orders", "10.0.0.7", 8080).withId(id));
             }
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> registry.instances("orders").available().size() == 3);
+            eventually().until(() -> registry.instances("orders").available().size() == 3);
             for (String balancer : List.of("longer", "shorter")) {
                 failUntilEjected(context.getBean(balancer, Balancer.class), "a");
             }

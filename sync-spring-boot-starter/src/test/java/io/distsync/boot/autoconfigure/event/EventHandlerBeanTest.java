@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.event;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,7 +93,7 @@ class EventHandlerBeanTest {
     private static List<Integer> handledAfter(ApplicationContext context, String text) {
         Numbers numbers = context.getBean(Numbers.class);
         assertThat(context.getBean(EventHandler.class).whenProcessed(numbers.append(text)))
-                .succeedsWithin(Duration.ofSeconds(30));
+                .succeedsWithin(BOUND);
         return numbers.handled;
     }
 
@@ -222,7 +222,7 @@ class EventHandlerBeanTest {
                             event -> Set.of("a"),
                             (key, row, event) -> event.data());
                     try (Projection old = numbers.store.projection("last", last).start(elections)) {
-                        assertThat(old.whenProcessed(numbers.append("3"))).succeedsWithin(Duration.ofSeconds(30));
+                        assertThat(old.whenProcessed(numbers.append("3"))).succeedsWithin(BOUND);
                     }
                     Projection next = numbers.store
                             .projection(
@@ -296,9 +296,5 @@ class EventHandlerBeanTest {
             assertThat(handler.status().active().parked()).hasSize(1);
             assertThat(output).contains("no progress for 1 s in the call that began with event");
         });
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5));
     }
 }

@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure.event;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -23,7 +24,6 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -44,7 +44,9 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 @Timeout(60)
 class EventShutdownTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    /** Exceeds the bound, so that the timeout of a phase cannot end a wait. */
+    private static final Duration SHUTDOWN_TIMEOUT = BOUND.multipliedBy(2);
+
     private static final EventTypes<String> TYPES = EventTypes.of(String.class).with("text", String.class);
 
     enum Work {
@@ -70,12 +72,12 @@ class EventShutdownTest {
     @ParameterizedTest
     @EnumSource
     void workStopsAfterItsCurrentEventAndBeforeItsBeans(Work work) {
-        start(work, BOUND);
+        start(work, SHUTDOWN_TIMEOUT);
         append("slow", "later");
-        eventually(() -> calls.contains("slow"));
+        eventually().until(() -> calls.contains("slow"));
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
-        eventually(() -> calls.contains("phase stopped"));
+        eventually().until(() -> calls.contains("phase stopped"));
         released.countDown();
 
         assertThat(closed).succeedsWithin(BOUND);
@@ -87,7 +89,7 @@ class EventShutdownTest {
     void handlerThatOutlastsThePhaseIsInterruptedBeforeItsBeansAreDestroyed(Work work) {
         start(work, Duration.ZERO);
         append("slow", "later");
-        eventually(() -> calls.contains("slow"));
+        eventually().until(() -> calls.contains("slow"));
 
         context.close();
 
@@ -101,7 +103,7 @@ class EventShutdownTest {
 
         append("close");
 
-        eventually(() -> calls.contains("closed"));
+        eventually().until(() -> calls.contains("closed"));
         assertThat(calls).containsExactly("close", "phase stopped", "destroyed", "closed");
     }
 
@@ -110,13 +112,13 @@ class EventShutdownTest {
     void termLastsUntilTheHandlerReturns(Work work) {
         start(work, Duration.ZERO);
         append("slow");
-        eventually(() -> calls.contains("slow"));
+        eventually().until(() -> calls.contains("slow"));
 
         context.stop();
 
         assertThat(leads()).isTrue();
         released.countDown();
-        eventually(() -> !leads());
+        eventually().until(() -> !leads());
     }
 
     @ParameterizedTest
@@ -124,14 +126,14 @@ class EventShutdownTest {
     void stoppedContextContinuesWhenItStartsAgain(Work work) {
         start(work, Duration.ZERO);
         append("slow", "later");
-        eventually(() -> calls.contains("slow"));
+        eventually().until(() -> calls.contains("slow"));
 
         context.stop();
         append("last");
         context.start();
         released.countDown();
 
-        eventually(() -> calls.contains("last"));
+        eventually().until(() -> calls.contains("last"));
         assertThat(calls).containsSubsequence("returned", "later", "last").containsOnlyOnce("later", "last");
     }
 
@@ -139,7 +141,7 @@ class EventShutdownTest {
     void stoppedContextDeliversNothingAndKeepsTheRestOfThePage() {
         start(Work.SUBSCRIPTION, Duration.ZERO);
         append("slow", "later");
-        eventually(() -> calls.contains("slow"));
+        eventually().until(() -> calls.contains("slow"));
 
         context.stop();
         released.countDown();
@@ -147,7 +149,7 @@ class EventShutdownTest {
 
         assertThat(calls).endsWith("returned");
         context.start();
-        eventually(() -> calls.contains("later"));
+        eventually().until(() -> calls.contains("later"));
     }
 
     @ParameterizedTest
@@ -158,7 +160,7 @@ class EventShutdownTest {
             failing = true;
             append("valid");
             Projection projection = store().projections().get(0);
-            afterFailure.complete(await().atMost(BOUND)
+            afterFailure.complete(eventually()
                     .until(
                             projection::status,
                             status -> status.state() == State.RETRYING
@@ -166,7 +168,7 @@ class EventShutdownTest {
         };
         if (shutdown.equals("stop")) {
             context.registerBean("early", Phase.class, () -> new Phase(SmartLifecycle.DEFAULT_PHASE - 1, fail));
-            start(Work.PROJECTION_BEAN, BOUND);
+            start(Work.PROJECTION_BEAN, SHUTDOWN_TIMEOUT);
             context.stop();
         } else {
             context.addApplicationListener((ApplicationListener<?>) event -> {
@@ -174,7 +176,7 @@ class EventShutdownTest {
                     fail.run();
                 }
             });
-            start(Work.PROJECTION_BEAN, BOUND);
+            start(Work.PROJECTION_BEAN, SHUTDOWN_TIMEOUT);
             context.close();
         }
 
@@ -184,19 +186,19 @@ class EventShutdownTest {
 
     @Test
     void failuresCountAgainAfterARestart() {
-        start(Work.PROJECTION_BEAN, BOUND);
+        start(Work.PROJECTION_BEAN, SHUTDOWN_TIMEOUT);
         context.stop();
         context.start();
         failing = true;
 
         append("poison");
 
-        eventually(() -> store().projections().get(0).status().active().skipped() == 1);
+        eventually().until(() -> store().projections().get(0).status().active().skipped() == 1);
     }
 
     @Test
     void childContextLeavesTheWorkOfItsParentRunning() {
-        start(Work.SUBSCRIPTION, BOUND);
+        start(Work.SUBSCRIPTION, SHUTDOWN_TIMEOUT);
 
         try (var child = new AnnotationConfigApplicationContext()) {
             child.setParent(context);
@@ -206,7 +208,7 @@ class EventShutdownTest {
         }
 
         append("later");
-        eventually(() -> calls.contains("later"));
+        eventually().until(() -> calls.contains("later"));
     }
 
     private void start(Work work, Duration phaseTimeout) {
@@ -280,10 +282,6 @@ class EventShutdownTest {
         return context.getBean(SyncElections.class).status().stream()
                 .map(ElectionStatus::term)
                 .anyMatch(token -> token != null);
-    }
-
-    private static void eventually(Callable<Boolean> condition) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(condition);
     }
 
     /** Runs an action when the phase stops. */

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.event;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 import io.distsync.SyncService;
@@ -49,8 +49,6 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Projects a batch with one failing event, so each write outside the checkpoint's transaction leaves a duplicate row. */
 class ReadModelTransactionsTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(20);
 
     private final DataSource database = database();
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
@@ -146,7 +144,7 @@ class ReadModelTransactionsTest {
         });
 
         project(runner, SqlReadModels.of(database, manager, "bookings", tooSlow), projection -> {
-            await().atMost(BOUND).until(() -> projection.status().state() == State.RETRYING);
+            eventually().until(() -> projection.status().state() == State.RETRYING);
             assertThat(projection.status().active().skipped()).isZero();
         });
     }
@@ -165,7 +163,7 @@ class ReadModelTransactionsTest {
         });
 
         project(runner, SqlReadModels.of(database, losingItsConnection, "bookings", blocked), projection -> {
-            await().atMost(BOUND).until(() -> projection.status().state() == State.RETRYING);
+            eventually().until(() -> projection.status().state() == State.RETRYING);
             assertThat(projection.status().active().skipped()).isZero();
         });
     }
@@ -191,7 +189,7 @@ class ReadModelTransactionsTest {
         project(
                 application,
                 model,
-                projection -> await().atMost(BOUND)
+                projection -> eventually()
                         .until(() -> jdbc.queryForList("SELECT amount FROM booking", Integer.class)
                                 .contains(4)));
         assertThat(jdbc.queryForList("SELECT amount FROM booking", Integer.class))

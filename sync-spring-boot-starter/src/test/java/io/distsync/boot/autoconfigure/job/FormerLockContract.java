@@ -7,8 +7,8 @@ import static io.distsync.job.JobOutcome.INTERRUPTED;
 import static io.distsync.job.JobOutcome.SKIPPED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static io.distsync.job.JobOutcome.TIMED_OUT;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobRecord;
@@ -38,7 +38,7 @@ abstract class FormerLockContract {
 
     private void awaitThreeMoreCalls() {
         int before = applications.calls.get();
-        await().until(() -> applications.calls.get() >= before + 3);
+        eventually().until(() -> applications.calls.get() >= before + 3);
     }
 
     @Test
@@ -116,7 +116,7 @@ abstract class FormerLockContract {
                         options,
                         run -> new CountDownLatch(1).await());
         jobs(first).start();
-        await().until(() -> outcomes(first).contains(TIMED_OUT));
+        eventually().until(() -> outcomes(first).contains(TIMED_OUT));
         first.close();
         var second = applications.startCounting(bean(), "hold=1ms");
 

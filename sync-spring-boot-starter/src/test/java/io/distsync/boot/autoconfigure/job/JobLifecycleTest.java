@@ -5,8 +5,8 @@ import static io.distsync.boot.autoconfigure.job.JobApplications.jobs;
 import static io.distsync.boot.autoconfigure.job.JobApplications.outcomes;
 import static io.distsync.job.JobOutcome.INTERRUPTED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.EachShard;
@@ -83,7 +83,7 @@ class JobLifecycleTest {
         JobLifecycle lifecycle = context.getBean(JobLifecycle.class);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
-        await().until(() -> !lifecycle.isRunning());
+        eventually().until(() -> !lifecycle.isRunning());
         assertThat(closed).isNotDone();
         gate.open.countDown();
         closed.join();
@@ -104,7 +104,7 @@ class JobLifecycleTest {
         gate.open.countDown();
         context.start();
 
-        await().untilAsserted(() -> assertThat(outcomes(context)).containsExactly(SUCCEEDED, INTERRUPTED));
+        eventually().untilAsserted(() -> assertThat(outcomes(context)).containsExactly(SUCCEEDED, INTERRUPTED));
     }
 
     @Test

@@ -5,9 +5,10 @@ import static io.distsync.boot.autoconfigure.job.JobApplications.jobs;
 import static io.distsync.boot.autoconfigure.job.JobApplications.outcomes;
 import static io.distsync.boot.autoconfigure.job.JobApplications.trigger;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
@@ -94,7 +95,7 @@ class JobWorkTest {
     @ValueSource(strings = {"future", "stage", "mono", "flow"})
     void laterFailureOfTheResultFailsTheAttempt(String type) throws Exception {
         var context = startRun(Object.class, () -> result(type));
-        await().until(() -> work.getNumberOfDependents() > 0);
+        eventually().until(() -> work.getNumberOfDependents() > 0);
 
         work.completeExceptionally(new IOException("no mail"));
 
@@ -120,7 +121,7 @@ class JobWorkTest {
         assertThat(outcomes(context)).containsExactly(SUCCEEDED);
         var pool = context.getBean(ThreadPoolTaskScheduler.class).getScheduledThreadPoolExecutor();
         pool.execute(work::join);
-        await().until(() -> pool.getQueue().isEmpty());
+        eventually().until(() -> pool.getQueue().isEmpty());
 
         assertThat(trigger(context).outcome()).isEqualTo(SUCCEEDED);
         assertThat(pool.getQueue()).isEmpty();
@@ -144,7 +145,7 @@ class JobWorkTest {
         jobs.trigger("job");
         entered.await();
 
-        await().atMost(OtherNode.TIMEOUT)
+        eventually()
                 .until(
                         () -> jobs.status().get(0),
                         job -> job.problem() != null && job.running().isEmpty());
@@ -187,7 +188,7 @@ class JobWorkTest {
         var context = applications.start(Object.class);
         jobs(context).schedule("job", JobSchedule.manual(), JobTask.async(run -> work));
         jobs(context).trigger("job");
-        await().until(() -> work.getNumberOfDependents() > 0);
+        eventually().until(() -> work.getNumberOfDependents() > 0);
 
         work.completeExceptionally(new IOException("no mail"));
 
@@ -213,7 +214,7 @@ class JobWorkTest {
         jobs(context).trigger("job");
         entered.countDown();
 
-        assertThat(work).succeedsWithin(OtherNode.TIMEOUT);
+        assertThat(work).succeedsWithin(BOUND);
     }
 
     @ParameterizedTest
@@ -225,7 +226,8 @@ class JobWorkTest {
         });
 
         assertThat(outcomes(context)).containsExactly(JobOutcome.FAILED);
-        await().untilAsserted(() -> assertThat(output).containsOnlyOnce("Caused by: java.io.IOException: the cause"));
+        eventually()
+                .untilAsserted(() -> assertThat(output).containsOnlyOnce("Caused by: java.io.IOException: the cause"));
     }
 
     @ParameterizedTest
@@ -242,10 +244,11 @@ class JobWorkTest {
 
         trigger(context);
 
-        await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                .filteredOn(thread -> thread.getName().startsWith("idle-scheduler-"))
-                .isNotEmpty()
-                .allMatch(Thread::isDaemon));
+        eventually()
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .filteredOn(thread -> thread.getName().startsWith("idle-scheduler-"))
+                        .isNotEmpty()
+                        .allMatch(Thread::isDaemon));
         assertThat(threads.isDaemon()).isFalse();
     }
 }

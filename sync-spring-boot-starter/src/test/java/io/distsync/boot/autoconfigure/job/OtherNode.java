@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.job;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.job.JobSchedule;
@@ -10,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A node without Spring that shares the store of the application under test. */
 final class OtherNode implements AutoCloseable {
-
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** A schedule that is not due during a test. */
     static final JobSchedule TOMORROW =
@@ -31,7 +31,7 @@ final class OtherNode implements AutoCloseable {
     }
 
     static void awaitIdle(SyncJobs jobs) {
-        jobs.whenIdle().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        jobs.whenIdle().orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     @Override

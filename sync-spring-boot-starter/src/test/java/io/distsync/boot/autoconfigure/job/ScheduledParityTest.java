@@ -3,8 +3,8 @@ package io.distsync.boot.autoconfigure.job;
 import static io.distsync.boot.autoconfigure.job.JobApplications.jobs;
 import static io.distsync.job.JobOutcome.FAILED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.job.JobRecord;
@@ -255,7 +255,7 @@ public class ScheduledParityTest {
                         }
                     },
                     "spring.threads.virtual.enabled=false");
-            await().atMost(OtherNode.TIMEOUT)
+            eventually()
                     .until(() ->
                             ended.get() >= beans.stream().mapToInt(Shape::tasks).sum());
             jobs(context).whenIdle().join();

@@ -9,9 +9,9 @@ import static io.distsync.job.JobOutcome.FAILED;
 import static io.distsync.job.JobOutcome.MISSED;
 import static io.distsync.job.JobOutcome.SKIPPED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 
@@ -100,7 +100,7 @@ class SyncJobTest {
 
         applications.advance(first, Duration.ofDays(3)).join();
 
-        await().untilAsserted(() -> assertThat(outcomes(second)).containsExactly(SUCCEEDED, SUCCEEDED, MISSED));
+        eventually().untilAsserted(() -> assertThat(outcomes(second)).containsExactly(SUCCEEDED, SUCCEEDED, MISSED));
         assertThat(Stream.of(first, second).flatMap(node -> node.getBean(Nightly.class).dueTimes().stream()))
                 .containsExactlyInAnyOrder(
                         Instant.parse("2030-01-02T01:30:00Z"), Instant.parse("2030-01-03T01:30:00Z"));
@@ -201,7 +201,7 @@ class SyncJobTest {
         assertThat(history(console)).isEmpty();
         worker.start();
 
-        await().untilAsserted(() -> assertThat(outcomes(console)).containsExactly(SUCCEEDED));
+        eventually().untilAsserted(() -> assertThat(outcomes(console)).containsExactly(SUCCEEDED));
         assertThat(console.getBean(Nightly.class).dueTimes()).isEmpty();
     }
 
@@ -447,8 +447,12 @@ class SyncJobTest {
     void eachShardHasItsOwnRunAndTransaction() {
         var context = applications.start(
                 it -> it.register(Transactions.class, Sharded.class), "sync.shards.groups.tenants.count=3");
-        await().until(() ->
-                context.getBean(SyncShardGroups.class).group("tenants").owned().size() == 3);
+        eventually()
+                .until(() -> context.getBean(SyncShardGroups.class)
+                                .group("tenants")
+                                .owned()
+                                .size()
+                        == 3);
 
         trigger(context);
 

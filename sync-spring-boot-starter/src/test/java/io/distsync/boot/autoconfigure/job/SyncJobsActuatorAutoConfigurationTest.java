@@ -1,9 +1,8 @@
 package io.distsync.boot.autoconfigure.job;
 
-import static io.distsync.boot.autoconfigure.job.OtherNode.TIMEOUT;
 import static io.distsync.boot.autoconfigure.job.OtherNode.TOMORROW;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
@@ -70,7 +69,7 @@ class SyncJobsActuatorAutoConfigurationTest {
         runner.withBean(SyncBackend.class, () -> backend).run(context -> {
             context.getBean(SyncJobs.class).schedule("invoices", TOMORROW, run -> {});
 
-            await().atMost(TIMEOUT).until(() -> health(context).toString().contains("ahead of that of the store"));
+            eventually().until(() -> health(context).toString().contains("ahead of that of the store"));
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
         });
     }

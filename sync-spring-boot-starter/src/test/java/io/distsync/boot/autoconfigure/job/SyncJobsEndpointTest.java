@@ -1,9 +1,8 @@
 package io.distsync.boot.autoconfigure.job;
 
-import static io.distsync.boot.autoconfigure.job.OtherNode.TIMEOUT;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doAnswer;
@@ -120,7 +119,7 @@ class SyncJobsEndpointTest {
         other.schedule("slow", run -> end.await());
         try {
             command("slow", "run", 200);
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> job("slow", 200).at("/details/runningCount").asInt() == 1);
 
             assertThat(job("slow", 200).at("/details/runs/0/token").asString()).isNotEmpty();

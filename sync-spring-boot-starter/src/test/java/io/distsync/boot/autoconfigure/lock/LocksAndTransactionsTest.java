@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
@@ -190,7 +190,7 @@ class LocksAndTransactionsTest {
 
     private static void lose(LockGrant grant) {
         grant.limitHold(Duration.ofMillis(1));
-        await().until(() -> !grant.isValid());
+        eventually().until(() -> !grant.isValid());
     }
 
     @Test
@@ -237,7 +237,7 @@ class LocksAndTransactionsTest {
             });
             assertThat(fixture.held()).isEqualTo("x");
             work.complete("done");
-            await().until(() -> fixture.held().isEmpty());
+            eventually().until(() -> fixture.held().isEmpty());
         });
     }
 

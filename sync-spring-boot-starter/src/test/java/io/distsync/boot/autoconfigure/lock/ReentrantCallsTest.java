@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
@@ -51,7 +51,7 @@ class ReentrantCallsTest {
                     case LOCKED_METHOD -> account.plain(calls);
                 }
             });
-            await().until(() -> context.getBean(SyncLocks.class).status().isEmpty());
+            eventually().until(() -> context.getBean(SyncLocks.class).status().isEmpty());
         });
     }
 
@@ -73,7 +73,7 @@ class ReentrantCallsTest {
 
             for (int i = 1; i <= 3; i++) {
                 int started = i;
-                await().until(() -> bodies.size() >= started && thread.getState() != Thread.State.RUNNABLE);
+                eventually().until(() -> bodies.size() >= started && thread.getState() != Thread.State.RUNNABLE);
                 assertThat(bodies).hasSize(started);
                 bodies.get(started - 1).completeExceptionally(new IllegalStateException("expected"));
             }

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -11,7 +11,6 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lease.FencingToken;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,8 +29,6 @@ import org.springframework.scheduling.annotation.Scheduled;
  * running job at shutdown. Otherwise the job's lock would stay busy until its lease expires.
  */
 class ScheduledOnOneNodeTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Runs runs = new Runs();
     private final LocalSyncBackend store = LocalSyncBackend.create();
@@ -53,7 +50,7 @@ class ScheduledOnOneNodeTest {
     void jobsOfTwoNodesNeverOverlap() {
         contexts.run(one -> contexts.run(two -> {
             assertThat(one.getBean(SyncService.class)).isNotSameAs(two.getBean(SyncService.class));
-            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20);
+            eventually().until(() -> runs.tokens.size() >= 20);
             assertThat(runs.maxConcurrent).hasValue(1);
             assertThat(runs.tokens).doesNotHaveDuplicates().isSorted();
         }));
@@ -63,13 +60,13 @@ class ScheduledOnOneNodeTest {
     void jobWithAMinimumHoldRunsOnceForBothNodes() {
         contexts.run(one -> contexts.run(two -> {
             // By then, each node has triggered its job many times.
-            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20 && runs.rare.get() > 0);
+            eventually().until(() -> runs.tokens.size() >= 20 && runs.rare.get() > 0);
             assertThat(runs.rare).hasValue(1);
         }));
         // A node that starts after the others have stopped also skips the job.
         int before = runs.tokens.size();
         contexts.run(three -> {
-            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= before + 10);
+            eventually().until(() -> runs.tokens.size() >= before + 10);
             assertThat(runs.rare).hasValue(1);
         });
     }

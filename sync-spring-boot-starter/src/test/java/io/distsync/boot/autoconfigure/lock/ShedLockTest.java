@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -33,7 +34,6 @@ import org.springframework.context.ApplicationContext;
 /** Tests the ShedLock adapter with two providers that share a service. */
 class ShedLockTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration MINUTES = Duration.ofMinutes(5);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
@@ -110,7 +110,7 @@ class ShedLockTest {
         nodes((one, two) -> {
             SimpleLock lock =
                     one.lock(job(Duration.ofMillis(50), Duration.ZERO)).orElseThrow();
-            Optional<SimpleLock> next = await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
+            Optional<SimpleLock> next = eventually().until(() -> lock(two), Optional::isPresent);
             lock.unlock();
             assertThat(lock(one))
                     .as("a late unlock does not release the next holder's lock")
@@ -125,7 +125,7 @@ class ShedLockTest {
             one.lock(job(MINUTES, Duration.ofMillis(400))).orElseThrow().unlock();
             assertThat(lock(one)).isEmpty();
             assertThat(lock(two)).isEmpty();
-            await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
+            eventually().until(() -> lock(two), Optional::isPresent);
         });
     }
 
@@ -148,9 +148,7 @@ class ShedLockTest {
             SimpleLock extended = lock.extend(MINUTES, Duration.ZERO).orElseThrow();
             assertThatThrownBy(lock::unlock).isInstanceOf(IllegalStateException.class);
             // Wait longer than the original lockAtMostFor and its lease.
-            await().during(Duration.ofSeconds(1))
-                    .atMost(TIMEOUT)
-                    .until(() -> lock(two).isEmpty());
+            eventually().during(Duration.ofSeconds(1)).until(() -> lock(two).isEmpty());
             extended.unlock();
             lock(two).orElseThrow().unlock();
         });
@@ -161,7 +159,7 @@ class ShedLockTest {
         nodes((one, two) -> {
             SimpleLock lock =
                     one.lock(job(Duration.ofMillis(50), Duration.ZERO)).orElseThrow();
-            await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
+            eventually().until(() -> lock(two), Optional::isPresent);
             assertThat(lock.extend(MINUTES, Duration.ZERO)).isEmpty();
         });
     }
@@ -250,7 +248,7 @@ class ShedLockTest {
     void jobNamesDoNotCollideWithOtherLocks() {
         contexts.run(context -> {
             try (LockGrant other =
-                    context.getBean(SyncLocks.class).tryLock("job", TIMEOUT).orElseThrow()) {
+                    context.getBean(SyncLocks.class).tryLock("job", BOUND).orElseThrow()) {
                 assertThat(lock(provider(context))).isPresent();
                 assertThat(other.isValid()).isTrue();
             }

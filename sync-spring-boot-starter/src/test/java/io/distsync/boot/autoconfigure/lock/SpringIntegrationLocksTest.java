@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -43,8 +44,6 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // An exception before unlock() fails the test anyway.
 class SpringIntegrationLocksTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SyncService service = SyncService.local();
     private final SyncLocks locks = SyncLocks.builder(service)
@@ -114,7 +113,7 @@ class SpringIntegrationLocksTest {
             otherNode.obtain("x").unlock();
             return taken;
         });
-        await().atMost(TIMEOUT).until(() -> otherLocks.status().stream().anyMatch(it -> it.waiting() == 1));
+        eventually().until(() -> otherLocks.status().stream().anyMatch(it -> it.waiting() == 1));
         lock.unlock();
         assertThat(waiting.get()).isTrue();
     }
@@ -143,7 +142,7 @@ class SpringIntegrationLocksTest {
     void unlockReportsLostLock() throws Exception {
         DistributedLock lock = registry.obtain("x");
         lock.lock(Duration.ofMillis(50));
-        await().atMost(TIMEOUT).until(() -> freeElsewhere("x"));
+        eventually().until(() -> freeElsewhere("x"));
         assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
         assertThat(lock.tryLock(20, TimeUnit.SECONDS))
@@ -170,7 +169,7 @@ class SpringIntegrationLocksTest {
         shortened.lock();
         registry.renewLock("shortened", Duration.ofSeconds(2));
 
-        await().atMost(TIMEOUT).until(() -> freeElsewhere("shortened"));
+        eventually().until(() -> freeElsewhere("shortened"));
 
         assertThatThrownBy(() -> registry.renewLock("shortened"))
                 .isInstanceOf(IllegalStateException.class)
@@ -218,11 +217,11 @@ class SpringIntegrationLocksTest {
         });
         Thread thread = new Thread(interrupted);
         thread.start();
-        await().atMost(TIMEOUT).until(() -> locks.status().get(0).waiting() == 1);
+        eventually().until(() -> locks.status().get(0).waiting() == 1);
         // A request that is interrupted while it joins the queue can leave the queue after the unlock.
         SyncMap<Contender> queue =
                 service.map(Topic.of("lock:integration:x", Contender.class).withIdleExpiry(Duration.ofMinutes(1)));
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() -> queue.read(Selection.first("", 10)).entries().size() == 2
                         && thread.getState() != Thread.State.RUNNABLE);
         thread.interrupt();
@@ -243,7 +242,7 @@ class SpringIntegrationLocksTest {
         });
         Thread thread = new Thread(waiter);
         thread.start();
-        await().atMost(TIMEOUT).until(() -> locks.status().get(0).waiting() == 1);
+        eventually().until(() -> locks.status().get(0).waiting() == 1);
         thread.interrupt();
         lock.unlock();
         assertThat(waiter.get()).isTrue();
@@ -300,7 +299,7 @@ class SpringIntegrationLocksTest {
                         },
                         threads);
             }
-            assertThat(CompletableFuture.allOf(workers)).succeedsWithin(TIMEOUT);
+            assertThat(CompletableFuture.allOf(workers)).succeedsWithin(BOUND);
         } finally {
             threads.shutdownNow();
         }
@@ -313,13 +312,13 @@ class SpringIntegrationLocksTest {
         LockRegistryLeaderInitiator second = leader(otherNode);
         try {
             first.start();
-            await().atMost(TIMEOUT).until(() -> isLeader(first));
+            eventually().until(() -> isLeader(first));
             second.start();
-            await().during(Duration.ofMillis(200)).atMost(TIMEOUT).until(() -> isLeader(first) && !isLeader(second));
+            eventually().during(Duration.ofMillis(200)).until(() -> isLeader(first) && !isLeader(second));
 
             first.stop();
 
-            await().atMost(TIMEOUT).until(() -> isLeader(second) && !isLeader(first));
+            eventually().until(() -> isLeader(second) && !isLeader(first));
         } finally {
             first.destroy();
             second.destroy();
@@ -331,14 +330,14 @@ class SpringIntegrationLocksTest {
         LockRegistryLeaderInitiator first = leader(registry);
         try {
             first.start();
-            await().atMost(TIMEOUT).until(() -> isLeader(first));
+            eventually().until(() -> isLeader(first));
 
             locks.close(); // Prevent reacquisition.
             SyncMap<Contender> queue = service.map(
                     Topic.of("lock:integration:leader", Contender.class).withIdleExpiry(Duration.ofMinutes(1)));
             queue.read(Selection.first("", 10)).entries().forEach(entry -> queue.remove(entry.key()));
 
-            await().atMost(TIMEOUT).until(() -> !isLeader(first));
+            eventually().until(() -> !isLeader(first));
         } finally {
             first.destroy();
         }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncLocked;
@@ -9,7 +10,6 @@ import io.distsync.lease.FencingToken;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +31,6 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Tests the order of the lock relative to transactions, retries and asynchronous execution. */
 class SyncLockedAdviceOrderTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
@@ -64,12 +62,12 @@ class SyncLockedAdviceOrderTest {
             CompletableFuture<String> work = worker.run();
             assertThat(work).isNotDone();
             taken.close();
-            assertThat(work).succeedsWithin(TIMEOUT).isEqualTo("x");
+            assertThat(work).succeedsWithin(BOUND).isEqualTo("x");
         });
     }
 
     private static LockGrant acquire(SyncLocks locks, String name) {
-        return locks.tryLock(name, TIMEOUT).orElseThrow();
+        return locks.tryLock(name, BOUND).orElseThrow();
     }
 
     private static String held(SyncLocks locks) {

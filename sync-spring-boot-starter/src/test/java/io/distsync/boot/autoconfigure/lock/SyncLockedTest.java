@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -36,8 +37,6 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 
 /** Tests how {@link SyncLocked} methods name, acquire and release their locks. */
 class SyncLockedTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
@@ -126,7 +125,7 @@ class SyncLockedTest {
         whileLocked(
                 "x",
                 shop -> assertThat(shop.impatientStage("x"))
-                        .failsWithin(TIMEOUT)
+                        .failsWithin(BOUND)
                         .withThrowableThat()
                         .withCauseInstanceOf(LockNotAcquiredException.class));
     }
@@ -145,7 +144,7 @@ class SyncLockedTest {
             shop.skipVoid();
             assertThat(shop.skipObject()).isEqualTo("done");
             assertThat(shop.skipOptional()).contains("done");
-            assertThat(shop.skipStage()).succeedsWithin(TIMEOUT).isEqualTo("done");
+            assertThat(shop.skipStage()).succeedsWithin(BOUND).isEqualTo("done");
             assertThat(shop.calls()).isEqualTo(4);
         });
     }
@@ -156,11 +155,11 @@ class SyncLockedTest {
             LockGrant taken = acquire(context.getBean(SyncLocks.class), "x");
             CompletableFuture<Void> call =
                     CompletableFuture.runAsync(() -> context.getBean(Shop.class).patient("x"));
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() ->
                             context.getBean(SyncLocks.class).status().get(0).waiting() == 1);
             taken.close();
-            assertThat(call).succeedsWithin(TIMEOUT);
+            assertThat(call).succeedsWithin(BOUND);
         });
     }
 
@@ -174,7 +173,7 @@ class SyncLockedTest {
     }
 
     private static LockGrant acquire(SyncLocks locks, String name) {
-        return locks.tryLock(name, TIMEOUT).orElseThrow();
+        return locks.tryLock(name, BOUND).orElseThrow();
     }
 
     // --- holding ----------------------------------------------------------------------------------------------------
@@ -207,11 +206,11 @@ class SyncLockedTest {
             assertThat(called).isNotDone();
 
             work.complete("done");
-            assertThat(called).succeedsWithin(TIMEOUT).isEqualTo("done");
+            assertThat(called).succeedsWithin(BOUND).isEqualTo("done");
             assertThat(held(locks)).isEmpty();
 
             assertThat(shop.stage(CompletableFuture.failedFuture(new IllegalStateException("expected"))))
-                    .failsWithin(TIMEOUT)
+                    .failsWithin(BOUND)
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalStateException.class);
             assertThat(held(locks)).isEmpty();
@@ -229,7 +228,7 @@ class SyncLockedTest {
             assertThat(work).isNotDone();
             assertThat(held(locks)).isEqualTo("x");
             work.complete("done");
-            await().atMost(TIMEOUT).until(() -> held(locks).isEmpty());
+            eventually().until(() -> held(locks).isEmpty());
         });
     }
 
@@ -295,7 +294,7 @@ class SyncLockedTest {
             assertThat(shop.atLeast()).isEqualTo("done");
             assertThat(held(context.getBean(SyncLocks.class))).isEmpty();
             assertThat(shop.atLeast()).isNull();
-            await().atMost(TIMEOUT).until(() -> shop.atLeast() != null);
+            eventually().until(() -> shop.atLeast() != null);
         });
     }
 
@@ -308,7 +307,7 @@ class SyncLockedTest {
 
             Function<String, SyncMap<String>> times =
                     lock -> context.getBean(SyncService.class).map(MinimumHoldMarkers.topic(lock));
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> times.apply("job")
                             .read(Selection.first("", 10))
                             .entries()

@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure.method;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
@@ -129,7 +130,7 @@ class ShutdownTest {
     }
 
     private void awaitWork() throws InterruptedException {
-        assertThat(begun.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(begun.tryAcquire(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private void awaitStage(CompletableFuture<Void> stage) {
@@ -192,7 +193,7 @@ class ShutdownTest {
             assertThat(leader ? canLead(other) : canLock(other, name)).isFalse();
             assertThat(output).containsPattern("still running after timeout.*" + (leader ? "syncLeader" : "syncLock"));
             end.complete(null);
-            await().until(() -> leader ? canLead(other) : canLock(other, name));
+            eventually().until(() -> leader ? canLead(other) : canLock(other, name));
             awaitNoLockedWork(context);
         }));
     }
@@ -242,7 +243,7 @@ class ShutdownTest {
     private static void awaitNoLockedWork(ApplicationContext context) {
         AtomicBoolean stopped = new AtomicBoolean();
         context.getBean("syncLockLifecycle", SmartLifecycle.class).stop(() -> stopped.set(true));
-        await().untilTrue(stopped);
+        eventually().untilTrue(stopped);
     }
 
     @Test
@@ -276,7 +277,7 @@ class ShutdownTest {
 
                     context.stop();
 
-                    await().until(() -> !term.isValid());
+                    eventually().until(() -> !term.isValid());
                     assertThat(term.remaining()).isZero();
                     clearInvocations(store);
                     verify(store, timeout(20_000).atLeastOnce()).keepAlive(any());
@@ -304,8 +305,9 @@ class ShutdownTest {
                     .run(context -> {
                         awaitWork();
                         SyncShardGroups shards = context.getBean(SyncShardGroups.class);
-                        await().until(() ->
-                                groups.stream().allMatch(it -> shards.group(it).owns("key")));
+                        eventually()
+                                .until(() -> groups.stream()
+                                        .allMatch(it -> shards.group(it).owns("key")));
                         ShardJobs jobs = context.getBean(ShardJobs.class);
                         start(() -> jobs.job(this::work));
                         start(inTransaction(jobs::inTransaction));
@@ -325,17 +327,19 @@ class ShutdownTest {
         contexts.run(other -> contexts.withBean(ShardJobs.class)
                 .withPropertyValues("sync.shards.groups.job.count=1", "sync.shards.groups.transaction.count=1")
                 .run(context -> {
-                    await().until(() ->
-                            context.getBean(SyncShardGroups.class).group("job").owns("key"));
+                    eventually()
+                            .until(() -> context.getBean(SyncShardGroups.class)
+                                    .group("job")
+                                    .owns("key"));
                     start(() -> context.getBean(ShardJobs.class).job(this::work));
 
                     CompletableFuture<Void> stopped = CompletableFuture.runAsync(context::stop);
 
-                    await().until(() -> output.getAll().contains("did not stop within"));
+                    eventually().until(() -> output.getAll().contains("did not stop within"));
                     assertThat(hasOwner(other, "job")).isTrue();
                     end.complete(null);
                     stopped.join();
-                    await().until(() -> !hasOwner(other, "job"));
+                    eventually().until(() -> !hasOwner(other, "job"));
                 }));
     }
 
@@ -371,7 +375,7 @@ class ShutdownTest {
 
     private static boolean hasOwner(ApplicationContext context, String group) {
         try (ShardView view = context.getBean(SyncShards.class).observe(group)) {
-            await().until(() -> view.status().count() > 0);
+            eventually().until(() -> view.status().count() > 0);
             return !view.owners().isEmpty();
         }
     }

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.method;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -37,7 +37,6 @@ import net.bytebuddy.description.annotation.AnnotationDescription;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.SuperMethodCall;
 import net.bytebuddy.matcher.ElementMatchers;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,7 +120,10 @@ class TransactionMatrixTest {
         contexts.withBean(transactional(Jobs.class, propagation)).run(context -> {
             Jobs jobs = context.getBean(Jobs.class);
             SyncLocks locks = context.getBean(SyncLocks.class);
-            soon().until(() -> context.getBean(SyncShardGroups.class).group("x").owns("key"));
+            eventually()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() ->
+                            context.getBean(SyncShardGroups.class).group("x").owns("key"));
             for (Form form : FORMS) {
                 for (Caller caller : Caller.values()) {
                     for (boolean fails : List.of(false, true)) {
@@ -174,7 +176,7 @@ class TransactionMatrixTest {
                                 service.optimisticUpdate(
                                         Topic.of("x", String.class).withInitial(() -> ""), last -> state);
                                 listeners.start("x");
-                                soon().until(() -> calls.get() > before);
+                                eventually().pollInterval(Duration.ofMillis(1)).until(() -> calls.get() > before);
                                 listeners.stop("x"); // Waits for the commit.
                             });
 
@@ -282,10 +284,6 @@ class TransactionMatrixTest {
 
     private static boolean isLocked(SyncLocks locks) {
         return locks.status().stream().anyMatch(status -> !status.grants().isEmpty());
-    }
-
-    private static ConditionFactory soon() {
-        return await().pollInterval(Duration.ofMillis(1));
     }
 
     /** Creates a subclass that adds {@link Transactional} to each method. */

@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure.metrics;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lease.HoldMetrics;
@@ -20,8 +21,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class LockMetricsTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncMetricsAutoConfiguration.class))
@@ -31,13 +30,13 @@ class LockMetricsTest {
     void gaugesCountHoldersAndWaiters() {
         runner.run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
-            try (LockGrant held = locks.tryLock("a", TIMEOUT).orElseThrow()) {
-                var waiting = locks.tryLockAsync(held.name(), TIMEOUT, LockOptions.defaults());
+            try (LockGrant held = locks.tryLock("a", BOUND).orElseThrow()) {
+                var waiting = locks.tryLockAsync(held.name(), BOUND, LockOptions.defaults());
                 assertThat(meters.get("sync.locks.held").gauge().value()).isEqualTo(1);
                 assertThat(meters.get("sync.locks.waiting").gauge().value()).isEqualTo(1);
                 waiting.cancel(true);
             }
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(meters.get("sync.locks.held").gauge().value()).isZero();
                 assertThat(meters.get("sync.locks.waiting").gauge().value()).isZero();
             });
@@ -48,10 +47,10 @@ class LockMetricsTest {
     void acquisitionAndHoldAreTimed() {
         runner.run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
-            try (LockGrant held = locks.tryLock("a", TIMEOUT).orElseThrow()) {
+            try (LockGrant held = locks.tryLock("a", BOUND).orElseThrow()) {
                 assertThat(locks.tryLock(held.name(), Duration.ofSeconds(1))).isEmpty();
             }
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(acquired("granted")).isEqualTo(1);
                 assertThat(acquired("busy")).isEqualTo(1);
                 assertThat(acquired("failed")).isZero();
@@ -64,11 +63,11 @@ class LockMetricsTest {
     void lossesAreCountedByReason() {
         runner.run(context -> {
             try (LockGrant held = context.getBean(SyncLocks.class)
-                    .tryLock("a", TIMEOUT, LockOptions.defaults().withMaximumHold(Duration.ofMillis(20)))
+                    .tryLock("a", BOUND, LockOptions.defaults().withMaximumHold(Duration.ofMillis(20)))
                     .orElseThrow()) {
-                await().atMost(TIMEOUT).until(() -> !held.isValid());
+                eventually().until(() -> !held.isValid());
             }
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(meters.get("sync.locks.lost")
                                     .tag("reason", "maximum_hold")
                                     .counter()
@@ -81,7 +80,7 @@ class LockMetricsTest {
     void lockNamesAreNotTags() {
         runner.run(context -> {
             context.getBean(SyncLocks.class)
-                    .tryLock("order:42", TIMEOUT)
+                    .tryLock("order:42", BOUND)
                     .orElseThrow()
                     .close();
             assertThat(meters.getMeters().stream()

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.metrics;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo.Broadcast;
@@ -23,7 +23,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +34,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Tests that the documented meters match the registered meters. */
 class MetersTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ControllableBackend backend = new ControllableBackend();
@@ -90,8 +87,7 @@ class MetersTest {
                     context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(meters));
                     context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
                     context.getBean(SyncRegistry.class).instances("orders");
-                    await().atMost(TIMEOUT)
-                            .until(() -> meters.find("sync.leader.changes").counter() != null);
+                    eventually().until(() -> meters.find("sync.leader.changes").counter() != null);
 
                     DocumentedMeters.assertRegistered(meters, SyncMeter.values());
                     assertThat(meters.getMeters())

@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure.metrics;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doReturn;
@@ -27,7 +28,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.search.MeterNotFoundException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +40,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
 class RecipeMetersTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -56,12 +54,12 @@ class RecipeMetersTest {
         runner.run(context -> {
             Permit permit = context.getBean(SyncSemaphores.class)
                     .semaphore("exports", 2)
-                    .tryAcquire(TIMEOUT)
+                    .tryAcquire(BOUND)
                     .orElseThrow();
             assertThat(gauge("sync.semaphores.held")).isEqualTo(1);
             assertThat(gauge("sync.locks.held")).isZero();
             permit.close();
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(gauge("sync.semaphores.held")).isZero();
                 assertThat(meters.get("sync.semaphores.acquire")
                                 .tag("outcome", "granted")
@@ -76,14 +74,14 @@ class RecipeMetersTest {
     @Test
     void leadershipIsGaugedAndItsTermsAreCounted(CapturedOutput output) {
         runner.withBean(Importer.class).run(context -> {
-            await().atMost(TIMEOUT)
+            eventually()
                     .ignoreException(MeterNotFoundException.class)
                     .untilAsserted(() -> assertThat(gauge("sync.leader", "election", "importer"))
                             .isEqualTo(1));
             context.getSourceApplicationContext().stop();
             assertThat(gauge("sync.leader", "election", "importer")).isZero();
             context.getSourceApplicationContext().start();
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(meters.get("sync.leader.changes")
                                     .tag("election", "importer")
                                     .counter()
@@ -103,7 +101,7 @@ class RecipeMetersTest {
             assertThat(gauge("sync.registrations", "status", "registered")).isEqualTo(1);
             assertThat(gauge("sync.registrations", "status", "retrying")).isZero();
             registration.close();
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(gauge("sync.registrations", "status", "registered"))
                             .isZero());
         });
@@ -120,14 +118,14 @@ class RecipeMetersTest {
             Registration draining = registry.register(ServiceInstance.of("orders", "10.0.0.8", 8080));
             draining.drain();
 
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(instances("orders", "up")).isEqualTo(1);
                 assertThat(instances("orders", "draining")).isEqualTo(1);
                 assertThat(instances("orders", "down")).isZero();
             });
             assertThat(meters.find("sync.registry.instances").gauges()).hasSize(3);
             draining.close();
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(instances("orders", "draining")).isZero());
         });

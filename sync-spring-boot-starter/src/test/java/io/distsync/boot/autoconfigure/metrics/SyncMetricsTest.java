@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.metrics;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
 import io.distsync.SyncListenerCallbacks;
@@ -39,8 +40,6 @@ import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.S
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class SyncMetricsTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ManualTime time = new ManualTime();
     private final ControllableBackend backend = new ControllableBackend();
@@ -95,7 +94,7 @@ class SyncMetricsTest {
             for (int i = 0; i < 3; i++) {
                 service.optimisticUpdate(AppState.class, AppState::increment);
             }
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 assertThat(count("sync.listener.deliveries", "topic", "app_state", "outcome", "success"))
                         .isEqualTo(2);
                 assertThat(count("sync.listener.deliveries", "topic", "app_state", "outcome", "failure"))
@@ -126,7 +125,7 @@ class SyncMetricsTest {
             time.advance(Duration.ofSeconds(1));
             assertThat(gauge("sync.listener.lag", "topic", "app_state")).isBetween(7.0, 8.0);
             leave.countDown();
-            await().atMost(TIMEOUT).until(() -> {
+            eventually().until(() -> {
                 time.advance(Duration.ofSeconds(1));
                 return gauge("sync.listener.lag", "topic", "app_state") == 0;
             });
@@ -187,12 +186,12 @@ class SyncMetricsTest {
             for (int i = 0; i < 20; i++) {
                 String name = "order:" + i;
                 context.getBean(SyncLocks.class)
-                        .tryLock(name, TIMEOUT)
+                        .tryLock(name, BOUND)
                         .orElseThrow()
                         .close();
                 context.getBean(SyncSemaphores.class)
                         .semaphore(name, 2)
-                        .tryAcquire(TIMEOUT)
+                        .tryAcquire(BOUND)
                         .orElseThrow()
                         .close();
             }

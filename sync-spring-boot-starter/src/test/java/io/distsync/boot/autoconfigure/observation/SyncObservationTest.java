@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.observation;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
@@ -62,7 +63,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class SyncObservationTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final AttributeKey<String> TOPIC = AttributeKey.stringKey("sync.topic");
 
     private final Spans spans = new Spans();
@@ -104,7 +104,7 @@ class SyncObservationTest {
                 request.end();
             }
 
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(List.of("sync update", "sync commit", "sync listener"))
                             .allSatisfy(name -> assertThat(spans.named(name)).hasSize(1)));
             SpanData update = spans.only("sync update");
@@ -154,7 +154,7 @@ class SyncObservationTest {
                 } finally {
                     request.end();
                 }
-                await().atMost(TIMEOUT)
+                eventually()
                         .untilAsserted(() -> assertThat(spans.named("sync listener"))
                                 .singleElement()
                                 .satisfies(listener -> assertThat(listener.getTraceId())
@@ -190,7 +190,7 @@ class SyncObservationTest {
                 });
                 context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
 
-                await().atMost(TIMEOUT)
+                eventually()
                         .untilAsserted(() -> assertThat(spans.named("sync listener"))
                                 .singleElement()
                                 .satisfies(span -> assertThat(span.getStatus().getDescription())
@@ -202,10 +202,10 @@ class SyncObservationTest {
     @Test
     void topicsOfRecipesAreNotObserved() {
         traced.run(context -> {
-            context.getBean(SyncLocks.class).withLock("nightly", TIMEOUT, grant -> "done");
+            context.getBean(SyncLocks.class).withLock("nightly", BOUND, grant -> "done");
             context.getBean(SyncCounters.class).leased("jobs").add("a", 1);
             SyncMap<Long> shares = context.getBean(SyncService.class).map(Topic.of("counter:leased:jobs", Long.class));
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> !shares.read(Selection.first("", 1)).entries().isEmpty());
 
             assertThat(spans.all).isEmpty();
@@ -226,8 +226,9 @@ class SyncObservationTest {
                                 MapReadModel.of(
                                         service, "totals", Long.class, event -> Set.of(), (key, row, event) -> row))
                         .start(context.getBean(SyncElections.class));
-                await().until(() ->
-                        !group.owned().isEmpty() && projection.status().active().number() > 0);
+                eventually()
+                        .until(() -> !group.owned().isEmpty()
+                                && projection.status().active().number() > 0);
             }
 
             assertThat(spans.all).isEmpty();
@@ -248,7 +249,7 @@ class SyncObservationTest {
                     service, "notes", EventTypes.of(String.class).with("note", String.class))) {
                 store.projection("traces", traces).start(context.getBean(SyncElections.class));
                 store.append("a", Expected.absent(), List.of("text"));
-                await().atMost(TIMEOUT).until(() -> traces.get("a").isPresent() && store.bytes() > 0);
+                eventually().until(() -> traces.get("a").isPresent() && store.bytes() > 0);
             }
 
             assertThat(spans.all).singleElement().satisfies(append -> {
@@ -294,7 +295,7 @@ class SyncObservationTest {
 
                         service.optimisticUpdate(AppState.class, AppState::increment);
 
-                        await().atMost(TIMEOUT)
+                        eventually()
                                 .untilAsserted(() -> assertThat(delivered.get()).isNotNull());
                     }
                 });

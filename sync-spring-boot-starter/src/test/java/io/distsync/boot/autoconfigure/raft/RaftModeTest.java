@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.raft;
 
 import static io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfigurationTest.analysis;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -48,7 +49,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @FullBuildTest
 class RaftModeTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Topic<String> GREETING =
             Topic.of("greeting", String.class).withInitial(() -> "");
 
@@ -147,7 +147,7 @@ class RaftModeTest {
                     .withPropertyValues(bundle("renewed", trusted));
             first.run(a -> second.run(b -> {
                 assertThat(b.getBean(RaftSyncBackend.class).read("greeting", Selection.none()))
-                        .failsWithin(TIMEOUT);
+                        .failsWithin(BOUND);
 
                 b.getBean(SslBundleRegistry.class)
                         .updateBundle("raft", b.getBean(SslBundles.class).getBundle("renewed"));
@@ -201,7 +201,7 @@ class RaftModeTest {
     }
 
     private static void awaitHealth(ApplicationContext context, String indicator, Status expected) {
-        await().atMost(TIMEOUT).until(() -> health(context, indicator), expected::equals);
+        eventually().until(() -> health(context, indicator), expected::equals);
     }
 
     private static Status health(ApplicationContext context, String indicator) {

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.registry;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
@@ -37,8 +37,6 @@ import org.springframework.context.support.GenericApplicationContext;
 /** Tests the application's registration as another node sees it. */
 @ServerTest
 class OwnRegistrationTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncService otherNode = SyncService.using(store);
@@ -197,8 +195,8 @@ class OwnRegistrationTest {
                 "--sync.registry.health-check.path=/missing",
                 "--sync.registry.health-check.interval=10ms")) {
             assertThat(context.isRunning()).isTrue();
-            await().during(Duration.ofMillis(100))
-                    .atMost(TIMEOUT)
+            eventually()
+                    .during(Duration.ofMillis(100))
                     .untilAsserted(() ->
                             assertThat(orders()).singleElement().returns(InstanceStatus.DOWN, ServiceInstance::status));
         }
@@ -214,7 +212,7 @@ class OwnRegistrationTest {
                 "--sync.registry.health-check.interval=10ms")) {
             assertThat(context.getEnvironment().getProperty("local.management.port"))
                     .isNotEqualTo(context.getEnvironment().getProperty("local.server.port"));
-            await().atMost(TIMEOUT)
+            eventually()
                     .untilAsserted(() -> assertThat(orders())
                             .singleElement()
                             .returns("127.0.0.1", ServiceInstance::host)

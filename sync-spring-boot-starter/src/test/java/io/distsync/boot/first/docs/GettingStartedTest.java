@@ -1,7 +1,7 @@
 package io.distsync.boot.first.docs;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.Ports;
@@ -17,7 +17,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -38,7 +37,6 @@ import tools.jackson.databind.json.JsonMapper;
 @ServerTest
 class GettingStartedTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static final Pattern BLOCK = Pattern.compile("^```(\\w+)\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -59,7 +57,7 @@ class GettingStartedTest {
 
             runCommands(sessions.get(0), ports);
             ports.values().forEach(GettingStartedTest::awaitHealthy);
-            await().atMost(TIMEOUT).until(() -> output.getOut().split("Visits: 2", -1).length == 3);
+            eventually().until(() -> output.getOut().split("Visits: 2", -1).length == 3);
 
             redis.kill();
             runCommands(sessions.get(1), ports);
@@ -94,7 +92,7 @@ class GettingStartedTest {
     private static void awaitHealthy(String port) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + port + "/actuator/health"))
                 .build();
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             HttpResponse<String> health = HTTP.send(request, BodyHandlers.ofString());
             assertThat(JsonMapper.shared().readTree(health.body()).at("/status").asString())
                     .as(health.body())
@@ -115,8 +113,7 @@ class GettingStartedTest {
                     .method(curl.group(1) == null ? "GET" : curl.group(1), BodyPublishers.noBody())
                     .build();
             if (curl.group(1) == null) {
-                await(lines.get(i))
-                        .atMost(TIMEOUT)
+                eventually(lines.get(i))
                         .untilAsserted(() -> assertThat(HTTP.send(request, BodyHandlers.ofString())
                                         .body())
                                 .isEqualTo(expected));

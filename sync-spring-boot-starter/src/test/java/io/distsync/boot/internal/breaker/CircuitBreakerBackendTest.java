@@ -1,8 +1,9 @@
 package io.distsync.boot.internal.breaker;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -291,9 +292,9 @@ class CircuitBreakerBackendTest {
                 threads.add(CompletableFuture.runAsync(() -> callOften(flapping)));
             }
             assertThat(CompletableFuture.allOf(threads.toArray(CompletableFuture[]::new)))
-                    .succeedsWithin(Duration.ofSeconds(60));
+                    .succeedsWithin(BOUND);
             store.refuse(null);
-            await().atMost(Duration.ofSeconds(60)).until(() -> fastBreaker.getState() == State.CLOSED);
+            eventually().until(() -> fastBreaker.getState() == State.CLOSED);
         }
     }
 

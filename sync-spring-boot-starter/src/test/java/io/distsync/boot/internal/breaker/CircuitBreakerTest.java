@@ -1,8 +1,9 @@
 package io.distsync.boot.internal.breaker;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -42,8 +43,6 @@ import org.springframework.context.ApplicationContext;
 
 /** Tests the circuit breaker through the service, with a scripted store and with Redis. */
 class CircuitBreakerTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A rejection takes microseconds. This limit allows for a busy machine. */
     private static final Duration FAIL_FAST_LIMIT = Duration.ofMillis(500);
@@ -85,7 +84,7 @@ class CircuitBreakerTest {
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
 
             store.refuse(null);
-            await().atMost(TIMEOUT).until(() -> circuit(context).equals("CLOSED"));
+            eventually().until(() -> circuit(context).equals("CLOSED"));
             assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             assertThat(increment(service)).isEqualTo(2);
         });
@@ -99,11 +98,11 @@ class CircuitBreakerTest {
             increment(service);
             store.loseReplies(() -> new OutcomeUnknownException("the reply was lost"));
             CompletableFuture<?> sent = service.optimisticUpdateAsync(AppState.class, AppState::increment);
-            await().atMost(TIMEOUT).until(() -> circuit(context).matches("OPEN|HALF_OPEN"));
+            eventually().until(() -> circuit(context).matches("OPEN|HALF_OPEN"));
             assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
 
             store.loseReplies(null);
-            await().atMost(TIMEOUT).until(() -> circuit(context).equals("CLOSED"));
+            eventually().until(() -> circuit(context).equals("CLOSED"));
             assertThat(increment(service)).isEqualTo(3);
         });
     }
@@ -114,10 +113,10 @@ class CircuitBreakerTest {
             SyncService service = context.getBean(SyncService.class);
             store.refuse(() -> new BackendUnavailableException("away"));
             CompletableFuture<?> waiting = service.optimisticUpdateAsync(AppState.class, AppState::increment);
-            await().atMost(TIMEOUT).until(() -> store.requests() > 5);
+            eventually().until(() -> store.requests() > 5);
             assertThat(waiting).isNotDone();
             store.refuse(null);
-            assertThat(waiting).succeedsWithin(TIMEOUT);
+            assertThat(waiting).succeedsWithin(BOUND);
         });
     }
 
@@ -181,7 +180,7 @@ class CircuitBreakerTest {
         SyncLocks locks = context.getBean(SyncLocks.class);
         LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(20));
         try (DistributedSync<AppState> view = service.sync(AppState.class)) {
-            await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+            eventually().until(() -> health(context).getStatus().equals(Status.UP));
             increment(service);
             LockGrant held =
                     locks.tryLock("job", Duration.ofSeconds(5), options).orElseThrow();
@@ -191,7 +190,7 @@ class CircuitBreakerTest {
             assertThatThrownBy(() -> increment(service))
                     .as("the outcome depends on whether the commit was sent before the disconnect was detected")
                     .isInstanceOf(SyncException.class);
-            await().atMost(TIMEOUT).until(() -> circuit(context).equals("OPEN"));
+            eventually().until(() -> circuit(context).equals("OPEN"));
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
             assertThat(details(context)).containsKeys("circuitBreakerSince", "circuitBreakerRetryAt");
             for (int i = 0; i < 10; i++) {
@@ -202,11 +201,11 @@ class CircuitBreakerTest {
             assertThat(view.get().counter()).isEqualTo(1);
 
             server.start();
-            await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+            eventually().until(() -> health(context).getStatus().equals(Status.UP));
             assertThat(circuit(context)).isEqualTo("CLOSED");
-            await().atMost(TIMEOUT).until(() -> view.status().state() == FeedState.CURRENT);
+            eventually().until(() -> view.status().state() == FeedState.CURRENT);
             assertThat(increment(service)).isEqualTo(2);
-            await().atMost(TIMEOUT).until(() -> view.get().counter() == 2);
+            eventually().until(() -> view.get().counter() == 2);
 
             assertThat(held.isValid()).isTrue();
             try (SyncLocks others = SyncLocks.using(service)) {

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.kafka;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
@@ -17,7 +17,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -37,8 +36,6 @@ import org.testcontainers.kafka.KafkaContainer;
 @ServerTest
 @FullBuildTest
 class KafkaContainerTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -84,7 +81,7 @@ class KafkaContainerTest {
                     assertThat(context.getBean(DerivedKafkaSettings.class).producer())
                             .containsEntry("bootstrap.servers", List.of(kafka.getBootstrapServers()));
                     context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
-                    await().atMost(TIMEOUT).until(() -> {
+                    eventually().until(() -> {
                         BackendInfo.Broadcast broadcast =
                                 Objects.requireNonNull(backend.info().broadcast());
                         return broadcast.isWell() && broadcast.pending() == 0;

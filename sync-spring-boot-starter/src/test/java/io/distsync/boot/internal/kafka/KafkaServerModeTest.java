@@ -1,9 +1,10 @@
 package io.distsync.boot.internal.kafka;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -25,7 +26,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,7 +76,6 @@ import org.springframework.context.annotation.Configuration;
 @ServerTest
 class KafkaServerModeTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required" + " username=\"app\" password=\"%s\";";
 
@@ -127,19 +126,19 @@ class KafkaServerModeTest {
             try (DistributedSync<AppState> view =
                     other.getBean(SyncService.class).sync(AppState.class)) {
                 increment(one);
-                await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                eventually().until(() -> view.get().counter() == 1);
                 increment(other);
                 assertThat(fetch(one)).isEqualTo(2);
                 assertThat(view.get().counter()).isEqualTo(2);
-                await().atMost(TIMEOUT).until(() -> records("shared_x3A_stream_app_state") == 2);
-                await().atMost(TIMEOUT).until(() -> health(one).getStatus().equals(Status.UP));
+                eventually().until(() -> records("shared_x3A_stream_app_state") == 2);
+                eventually().until(() -> health(one).getStatus().equals(Status.UP));
                 assertThat(health(one).getDetails())
                         .containsEntry("mode", "kafka")
                         .containsKey("store")
                         .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                         .containsEntry("system", "kafka")
                         .containsOnlyKeys("system", "pending");
-                await().atMost(TIMEOUT).until(() -> gauge(one, "sync.broadcast.pending") == 0);
+                eventually().until(() -> gauge(one, "sync.broadcast.pending") == 0);
             }
         }));
     }
@@ -169,7 +168,7 @@ class KafkaServerModeTest {
                             .hasSize(1);
                     assertThat(setting("declared.stream_orders", "retention.ms"))
                             .isEqualTo("3600000");
-                    await().atMost(TIMEOUT).until(() -> records("declared.stream_shared") == 1);
+                    eventually().until(() -> records("declared.stream_shared") == 1);
                 });
     }
 
@@ -198,15 +197,14 @@ class KafkaServerModeTest {
                                 .doesNotContainKey("unreachableSince")
                                 .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                                 .containsKey("unreachableSince");
-                        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 1);
-                        await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
+                        eventually().until(() -> gauge(context, "sync.broadcast.pending") == 1);
+                        eventually().until(() -> unreachable(context) > 0);
 
                         dedicated.start();
 
-                        await().atMost(TIMEOUT)
-                                .until(() -> health(context).getStatus().equals(Status.UP));
+                        eventually().until(() -> health(context).getStatus().equals(Status.UP));
                         assertThat(unreachable(context)).isZero();
-                        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 0);
+                        eventually().until(() -> gauge(context, "sync.broadcast.pending") == 0);
                     });
         }
     }
@@ -215,13 +213,13 @@ class KafkaServerModeTest {
     void brokerOutageIsDegradedButNeverDown() {
         try (KafkaBroker dedicated = EmbeddedKafka.launch()) {
             on(dedicated).withPropertyValues("sync.health.down-after=0s").run(context -> {
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+                eventually().until(() -> health(context).getStatus().equals(Status.UP));
                 dedicated.stop();
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
+                eventually().until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
                 increment(context);
                 assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
                 dedicated.start();
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+                eventually().until(() -> health(context).getStatus().equals(Status.UP));
             });
         }
     }
@@ -279,7 +277,7 @@ class KafkaServerModeTest {
                 .withPropertyValues("sync.prefix=late.", "sync.kafka.start-timeout=0s")
                 .run(context -> {
                     assertThat(context).hasNotFailed();
-                    await().atMost(TIMEOUT)
+                    eventually()
                             .untilAsserted(() -> assertThat(health(context).getDetails())
                                     .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                                     .extractingByKey("problem")
@@ -319,9 +317,9 @@ class KafkaServerModeTest {
                             context -> { // As with Redis, a failed login only degrades health: it may be temporary.
                                 assertThat(context).hasNotFailed();
                                 increment(context);
-                                await().atMost(TIMEOUT)
+                                eventually()
                                         .until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
-                                await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
+                                eventually().until(() -> unreachable(context) > 0);
                             });
         }
     }
@@ -349,9 +347,9 @@ class KafkaServerModeTest {
     }
 
     private static void assertBroadcasts(ApplicationContext context) {
-        await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+        eventually().until(() -> health(context).getStatus().equals(Status.UP));
         increment(context);
-        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 0);
+        eventually().until(() -> gauge(context, "sync.broadcast.pending") == 0);
     }
 
     private static void increment(ApplicationContext context) {
@@ -428,7 +426,7 @@ class KafkaServerModeTest {
                             .all()
                             .toCompletionStage()
                             .toCompletableFuture())
-                    .succeedsWithin(TIMEOUT);
+                    .succeedsWithin(BOUND);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.listener;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -8,7 +9,6 @@ import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -20,8 +20,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The context runner and the delivery recorder of the listener tests. */
 abstract class AbstractSyncListenerTest {
-
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
@@ -53,7 +51,7 @@ abstract class AbstractSyncListenerTest {
         }
 
         Object next() throws InterruptedException {
-            Object next = queue.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            Object next = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a delivery").isNotNull();
             return next;
         }

@@ -1,8 +1,8 @@
 package io.distsync.boot.internal.listener;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
@@ -32,7 +32,7 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
             send(context, 2);
             assertThat(received(context).next()).isEqualTo("received 2");
             send(context, 3);
-            await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("stops"));
+            eventually().until(() -> !registry(context).isRunning("stops"));
             send(context, 4);
             registry(context).start("stops");
             assertThat(received(context).next()).isEqualTo("received 4");
@@ -53,7 +53,7 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
                     send(context, 2);
                     assertThat(received(context).next()).isEqualTo("received 2");
                     send(context, 3);
-                    await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("handled"));
+                    eventually().until(() -> !registry(context).isRunning("handled"));
                 });
     }
 
@@ -90,7 +90,7 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
     void listenerMayStopItself() {
         runner.withUserConfiguration(StopsItself.class).run(context -> {
             send(context, 1);
-            await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("self"));
+            eventually().until(() -> !registry(context).isRunning("self"));
             assertThat(received(context).next()).isEqualTo("received 1");
         });
     }

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.listener;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.AppState;
@@ -33,7 +33,7 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     void privateAndInheritedMethodsAreCalled() {
         runner.withUserConfiguration(Inheriting.class).run(context -> {
             send(context, 1);
-            await().atMost(TIMEOUT).until(() -> received(context).size() == 2);
+            eventually().until(() -> received(context).size() == 2);
             assertThat(received(context).all()).containsExactlyInAnyOrder("private 1", "inherited 1");
         });
     }
@@ -75,7 +75,7 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
         runner.withUserConfiguration(Proxies.class, Proxied.class).run(context -> {
             assertThat(AopUtils.isCglibProxy(context.getBean(Proxied.class))).isTrue();
             send(context, 1);
-            await().atMost(TIMEOUT).until(() -> received(context).size() == 3);
+            eventually().until(() -> received(context).size() == 3);
             assertThat(received(context).all()).containsExactlyInAnyOrder("package 1", "private 1", "final 1");
             assertThat(context.getBean(Intercepted.class).names).containsExactly("ofPackage");
         });
@@ -85,7 +85,7 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     void aspectsApplyToAnInterfaceProxy() {
         runner.withUserConfiguration(Proxies.class, ProxiedByInterface.class).run(context -> {
             send(context, 1);
-            await().atMost(TIMEOUT).until(() -> received(context).size() == 2);
+            eventually().until(() -> received(context).size() == 2);
             assertThat(received(context).all()).containsExactlyInAnyOrder("interface 1", "class 1");
             assertThat(context.getBean(Intercepted.class).names).containsExactly("ofInterface");
         });

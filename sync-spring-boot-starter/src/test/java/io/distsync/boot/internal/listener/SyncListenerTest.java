@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.listener;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
 import io.distsync.SyncService;
@@ -77,7 +77,7 @@ class SyncListenerTest extends AbstractSyncListenerTest {
                     service(context).send(topic, new Room("a"));
                     service(context).delete(topic);
                     service(context).send(topic, new Room("b"));
-                    await().atMost(TIMEOUT).until(() -> received(context).size() == 5);
+                    eventually().until(() -> received(context).size() == 5);
                     assertThat(received(context).all())
                             .containsExactlyInAnyOrder("room a", "room b", "nullable a", "nullable null", "nullable b");
                 });
@@ -124,7 +124,7 @@ class SyncListenerTest extends AbstractSyncListenerTest {
         runner.withUserConfiguration(OverloadedListeners.class, VersionedListener.class)
                 .run(context -> {
                     send(context, 1);
-                    await().atMost(TIMEOUT).until(() -> received(context).size() == 3);
+                    eventually().until(() -> received(context).size() == 3);
                     assertThat(registry(context).ids()).hasSize(3);
                 });
     }
@@ -144,7 +144,7 @@ class SyncListenerTest extends AbstractSyncListenerTest {
     void listenerMayUpdateItsOwnTopic() {
         runner.withUserConfiguration(CountsToTen.class).run(context -> {
             send(context, 1);
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() -> service(context)
                                     .fetchLatest(AppState.class)
                                     .orElseThrow()

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.listener;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.LeaseOptions;
 import io.distsync.MapChange;
@@ -84,10 +84,11 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
             carts(context).commit(commit -> commit.delete("bad").delete("good"));
 
             assertReceived(context, "WRITE good 2", "DELETE good null");
-            await().untilAsserted(() -> assertThat(service(context).status().topics())
-                    .flatMap(topic -> topic.listeners())
-                    .extracting(it -> it.name() + " " + it.delivered() + " " + it.failed())
-                    .containsExactly("entries 2 2"));
+            eventually()
+                    .untilAsserted(() -> assertThat(service(context).status().topics())
+                            .flatMap(topic -> topic.listeners())
+                            .extracting(it -> it.name() + " " + it.delivered() + " " + it.failed())
+                            .containsExactly("entries 2 2"));
         });
     }
 
@@ -129,18 +130,19 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
             carts(context).commit(commit -> commit.put("a", new Cart(1)).delete("a"));
             service(context).send(Topic.of("text", String.class), "state");
 
-            await().untilAsserted(() -> assertThat(received(context).all())
-                    .containsExactlyInAnyOrder(
-                            "plain atrue",
-                            "plain afalse",
-                            "optional atrue",
-                            "optional afalse",
-                            "versioned 1true",
-                            "versioned 2false",
-                            "change WRITE",
-                            "change DELETE",
-                            "commit 2",
-                            "state"));
+            eventually()
+                    .untilAsserted(() -> assertThat(received(context).all())
+                            .containsExactlyInAnyOrder(
+                                    "plain atrue",
+                                    "plain afalse",
+                                    "optional atrue",
+                                    "optional afalse",
+                                    "versioned 1true",
+                                    "versioned 2false",
+                                    "change WRITE",
+                                    "change DELETE",
+                                    "commit 2",
+                                    "state"));
         });
         assertThat(output).doesNotContain("never called");
     }
@@ -187,7 +189,7 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
         runner.withBean(Stopping.class).run(context -> {
             carts(context).commit(commit -> commit.put("a", new Cart(1)).put("b", new Cart(2)));
 
-            await().until(() -> !registry(context).isRunning("stopping"));
+            eventually().until(() -> !registry(context).isRunning("stopping"));
             assertThat(received(context).all()).containsExactly("a");
         });
     }

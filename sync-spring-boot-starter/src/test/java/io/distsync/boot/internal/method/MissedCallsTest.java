@@ -1,7 +1,8 @@
 package io.distsync.boot.internal.method;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.EachShard;
@@ -86,8 +87,9 @@ class MissedCallsTest {
     /** Runs the test on the new node after its first scheduled call. */
     private void restart(Class<? extends Job> job, ContextConsumer<AssertableApplicationContext> test) {
         nodes.withBean(Candidate.class).run(old -> {
-            await().until(() -> group(old).owned().size() == 8
-                    && old.getBean(SyncLeadership.class).term("x").isPresent());
+            eventually()
+                    .until(() -> group(old).owned().size() == 8
+                            && old.getBean(SyncLeadership.class).term("x").isPresent());
             nodes.withUserConfiguration(Application.class)
                     .withPropertyValues("sync.shards.groups.x.listener=arrivals")
                     .withBean("arrivals", Arrivals.class, () -> arrivals)
@@ -124,7 +126,7 @@ class MissedCallsTest {
 
     private static void drainScheduler(ApplicationContext context) throws Exception {
         for (int i = 0; i < 2; i++) { // A running task may submit another.
-            context.getBean(ThreadPoolTaskScheduler.class).submit(() -> {}).get(20, TimeUnit.SECONDS);
+            context.getBean(ThreadPoolTaskScheduler.class).submit(() -> {}).get(BOUND.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -143,7 +145,7 @@ class MissedCallsTest {
             assertThat(failures).isEmpty();
 
             group(context).setWeight(0);
-            await().until(() -> group(context).status().members() == 0);
+            eventually().until(() -> group(context).status().members() == 0);
             group(context).setWeight(1);
             arrivals.await(8);
             drainScheduler(context);
@@ -228,11 +230,11 @@ class MissedCallsTest {
         restart(Hourly.class, context -> {
             try {
                 takeOver(context);
-                await().until(() -> runs.size() == 1);
+                eventually().until(() -> runs.size() == 1);
                 Thread regular = new Thread(context.getBean(Hourly.class)::run);
                 regular.start();
 
-                await().until(() -> regular.getState() == Thread.State.WAITING);
+                eventually().until(() -> regular.getState() == Thread.State.WAITING);
                 assertThat(runs).hasSize(1);
             } finally {
                 end.complete(null);
@@ -253,7 +255,7 @@ class MissedCallsTest {
                     end.complete(null); // The make-up is now due, but must neither run nor block the scheduler.
                     scheduler
                             .submitCompletable(() -> {})
-                            .orTimeout(20, TimeUnit.SECONDS)
+                            .orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS)
                             .join();
                 }
             };
@@ -283,7 +285,8 @@ class MissedCallsTest {
         }
 
         void await(int number) throws InterruptedException {
-            assertThat(count.tryAcquire(number, 20, TimeUnit.SECONDS)).isTrue();
+            assertThat(count.tryAcquire(number, BOUND.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 

@@ -1,9 +1,9 @@
 package io.distsync.boot.internal.redis;
 
 import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.DistributedSync;
@@ -24,7 +24,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,8 +40,6 @@ import org.springframework.context.ApplicationContext;
 @ServerTest
 @FullBuildTest
 class RedisMaintenanceTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -82,7 +79,7 @@ class RedisMaintenanceTest {
                         RedisSentinels.startStalledFailover(discovered);
                         awaitDetail(context, "problem", "a failover is in progress");
                         primary.call("SET", "mark", "set");
-                        await().atMost(TIMEOUT).until(() -> replica.call("GET", "mark") != null);
+                        eventually().until(() -> replica.call("GET", "mark") != null);
                         replica.call("REPLICAOF", "NO", "ONE");
 
                         assertThat(increment(context)).isEqualTo(2);
@@ -122,7 +119,7 @@ class RedisMaintenanceTest {
                     sentinels.promoteReplica();
 
                     assertThat(increment(writer)).isEqualTo(2);
-                    await().atMost(TIMEOUT)
+                    eventually()
                             .until(() -> view.status().isCurrent() && view.get().counter() == 2);
                     assertThat(clients(sentinels.first())).isEmpty();
                 }
@@ -196,7 +193,7 @@ class RedisMaintenanceTest {
 
     /** Waits for the replica first, because a sentinel looks for further replicas only every 10 s. */
     private static RedisServer startSentinel(int port, Certificate certificate, int primaryPort, RedisServer replica) {
-        await().atMost(TIMEOUT)
+        eventually()
                 .until(() -> String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
         return RedisServer.startSentinel(tls(
                 port,
@@ -214,7 +211,7 @@ class RedisMaintenanceTest {
 
     private static void awaitDetail(ApplicationContext context, String name, String ending) {
         SyncBackend backend = context.getBean(SyncBackend.class);
-        await().atMost(TIMEOUT)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(backend.info().details().get(name)).endsWith(ending));
     }

@@ -1,8 +1,8 @@
 package io.distsync.boot.internal.redis;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
@@ -61,8 +61,6 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 @ServerTest
 class RedisServerModeTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     private static RedisServer shared;
 
     private final ApplicationContextRunner baseRunner = new ApplicationContextRunner()
@@ -104,7 +102,7 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             other.getBean(SyncService.class).sync(AppState.class)) {
                         increment(one);
-                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                        eventually().until(() -> view.get().counter() == 1);
                         increment(other);
                         assertThat(fetch(one)).isEqualTo(2);
                         assertThat(view.get().counter()).isEqualTo(2);
@@ -116,7 +114,7 @@ class RedisServerModeTest {
     void startupReadsFromRedisAndWritesNothing() {
         shared.call("CONFIG", "RESETSTAT");
         on(shared).run(context -> {
-            await().atMost(TIMEOUT)
+            eventually()
                     .until(() ->
                             String.valueOf(shared.call("INFO", "commandstats")).contains("hmget"));
             assertThat(shared.call("DBSIZE")).isEqualTo(0L);
@@ -152,7 +150,7 @@ class RedisServerModeTest {
             increment(context);
             assertThat(connections("leaving")).isEqualTo(2);
         });
-        await().atMost(TIMEOUT).until(() -> connections("leaving") == 0);
+        eventually().until(() -> connections("leaving") == 0);
     }
 
     @Test
@@ -221,7 +219,7 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             context.getBean(SyncService.class).sync(AppState.class)) {
                         increment(context);
-                        await().atMost(TIMEOUT).until(() -> view.status().isCurrent());
+                        eventually().until(() -> view.status().isCurrent());
                         assertThat(view.get().counter()).isEqualTo(1);
                     }
                 });
@@ -272,15 +270,15 @@ class RedisServerModeTest {
                 try (DistributedSync<AppState> view =
                         other.getBean(SyncService.class).sync(AppState.class)) {
                     increment(one);
-                    await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                    eventually().until(() -> view.get().counter() == 1);
 
                     sentinels.first().kill();
                     sentinels.awaitMaster(sentinels.second());
 
-                    await().atMost(TIMEOUT).until(() -> health(one).getStatus().equals(Status.UP));
+                    eventually().until(() -> health(one).getStatus().equals(Status.UP));
                     increment(one);
                     long now = fetch(one);
-                    await().atMost(TIMEOUT)
+                    eventually()
                             .until(() -> view.status().isCurrent() && view.get().counter() == now);
                 }
             }));
@@ -303,10 +301,10 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             other.getBean(SyncService.class).sync(topic)) {
                         one.getBean(SyncService.class).optimisticUpdate(topic, AppState::increment);
-                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                        eventually().until(() -> view.get().counter() == 1);
                     }
                 }
-                await().atMost(TIMEOUT).until(() -> health(other).getStatus().equals(Status.UP));
+                eventually().until(() -> health(other).getStatus().equals(Status.UP));
             }));
         }
     }
@@ -321,7 +319,7 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             one.getBean(SyncService.class).sync(AppState.class)) {
                         increment(other);
-                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                        eventually().until(() -> view.get().counter() == 1);
                     }
                 }));
     }
@@ -358,15 +356,14 @@ class RedisServerModeTest {
                             assertThatThrownBy(() -> increment(context)).isInstanceOf(NotAppliedException.class);
                             assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
                             assertThat(health(context).getDetails()).containsKey("unreachableSince");
-                            await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
+                            eventually().until(() -> unreachable(context) > 0);
 
                             server.start();
 
-                            await().atMost(TIMEOUT)
-                                    .until(() -> health(context).getStatus().equals(Status.UP));
+                            eventually().until(() -> health(context).getStatus().equals(Status.UP));
                             assertThat(unreachable(context)).isZero();
                             increment(context);
-                            await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
+                            eventually().until(() -> view.get().counter() == 1);
                         }
                     });
         }
@@ -379,10 +376,10 @@ class RedisServerModeTest {
                 increment(context);
                 assertThat(health(context).getStatus()).isEqualTo(Status.UP);
                 server.kill();
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.DOWN));
+                eventually().until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
+                eventually().until(() -> health(context).getStatus().equals(Status.DOWN));
                 server.start();
-                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+                eventually().until(() -> health(context).getStatus().equals(Status.UP));
                 assertThat(fetch(context)).isEqualTo(1);
             });
         }

@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.cache;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -36,8 +38,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -123,7 +123,7 @@ class RedisCacheStoreTest {
         server.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
         proxy.loseRepliesTo("delayed", 1);
         assertThat(store.put(key, "delayed".getBytes(StandardCharsets.US_ASCII), Duration.ofHours(1)))
-                .failsWithin(Duration.ofSeconds(60));
+                .failsWithin(BOUND);
         Runnable delayedPut = loggedScriptCall("delayed");
         eventually()
                 .ignoreExceptions()
@@ -320,9 +320,5 @@ class RedisCacheStoreTest {
     private <R extends AutoCloseable> R closeLater(R resource) {
         resources.push(resource);
         return resource;
-    }
-
-    private static ConditionFactory eventually() {
-        return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(5));
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.connection;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.redis.RedisTestCase;
@@ -23,14 +24,15 @@ import org.junit.jupiter.api.Test;
 @ServerTest
 class SessionManagerTest extends RedisTestCase {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     private final Scheduler scheduler = Scheduler.threaded("sessions");
     private SessionManager sessions;
 
     @BeforeEach
     void create() {
-        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false, IdentityRule.REQUIRED, true);
+        ServerSettings settings =
+                new ServerSettings(CALL_TIMEOUT, CALL_TIMEOUT, 0, CALL_TIMEOUT, false, IdentityRule.REQUIRED, true);
         ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false, false);
         Scripts scripts = new Scripts("", "watch:", false, false, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
