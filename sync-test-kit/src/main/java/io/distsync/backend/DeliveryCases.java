@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -95,26 +94,23 @@ abstract class DeliveryCases {
     void closedSubscriptionDeliversNothing(TopicUnderTest topic) {
         TopicUnderTest configured =
                 topic.withOptions(TopicOptions.defaults().withRetention(TopicOptions.Retention.everything()));
-        Semaphore permits = new Semaphore(0);
         int rounds = 30;
-        try (Workers writer = Workers.start(1, worker -> {
-            for (int i = 0; i < rounds * 50; i++) {
-                permits.acquire();
-                configured.put("a", "" + i);
-            }
-        })) {
-            for (int i = 0; i < rounds; i++) {
-                // The subscriber records a violation if a callback runs after close() returns.
-                RecordingSubscriber subscriber = i % 2 == 0
-                        ? configured.follow(Version.ABSENT, Scope.entries())
-                        : configured.follow(configured.head(), Scope.log());
-                subscriber.awaitState(FeedState.CURRENT); // a late snapshot could include all writes of the round
-                permits.release(50);
+        for (int i = 0; i < rounds; i++) {
+            // The subscriber records a violation if a callback runs after close() returns.
+            RecordingSubscriber subscriber = i % 2 == 0
+                    ? configured.follow(Version.ABSENT, Scope.entries())
+                    : configured.follow(configured.head(), Scope.log());
+            subscriber.awaitState(FeedState.CURRENT); // a late snapshot could include all writes of the round
+            try (Workers writer = Workers.start(1, worker -> {
+                for (int write = 0; write < 50; write++) {
+                    configured.put("a", "" + write);
+                }
+            })) {
                 subscriber.await("a change", () -> !subscriber.changes().isEmpty());
                 subscriber.close();
                 subscriber.close();
+                writer.join(); // in each round, so that no wait covers a backlog of writes
             }
-            writer.join();
         }
         assertThat(configured.head().revision()).isEqualTo(rounds * 50L);
     }

@@ -1,5 +1,6 @@
 package io.distsync.registry.balance;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,7 +70,7 @@ class BalancerTest {
             generation.set(generation(begun.incrementAndGet()));
         }
         for (Thread thread : threads) {
-            thread.join(20_000);
+            thread.join(BOUND.toMillis());
         }
         assertThat(failure).hasNullValue();
     }

@@ -1,5 +1,6 @@
 package io.distsync.registry.balance;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,7 +78,7 @@ class JobCountsTest {
                 .toList();
         threads.forEach(Thread::start);
         for (Thread thread : threads) {
-            thread.join(20_000);
+            thread.join(BOUND.toMillis());
         }
         System.gc(); // Only the running jobs keep the counters alive.
         assertThat(counts.of(one).getAsInt()).isEqualTo(20);
@@ -97,7 +98,7 @@ class JobCountsTest {
                 .toList();
         threads.forEach(Thread::start);
         for (Thread thread : threads) {
-            thread.join(20_000);
+            thread.join(BOUND.toMillis());
         }
         assertThat(instances).allMatch(instance -> counts.of(instance).getAsInt() == 4);
         jobs.forEach(JobCounts.Job::close);
@@ -111,10 +112,8 @@ class JobCountsTest {
         for (int i = 0; i < 1_000; i++) {
             counts.begin(Fleet.instance("gone" + i)).close();
         }
-        eventually().until(() -> {
-            System.gc();
-            return counts.size() == 1;
-        });
+        System.gc(); // Once, because each collection stops the thread that enqueues the cleared references.
+        eventually().untilAsserted(() -> assertThat(counts.size()).isEqualTo(1));
         assertThat(counts.of(one).getAsInt()).isEqualTo(1);
         job.close();
     }

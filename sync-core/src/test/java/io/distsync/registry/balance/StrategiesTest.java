@@ -1,5 +1,6 @@
 package io.distsync.registry.balance;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.registry.InstanceStatus;
@@ -249,7 +250,7 @@ class StrategiesTest {
 
     private static void join(Thread thread) {
         try {
-            thread.join(20_000);
+            thread.join(BOUND.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
