@@ -2,6 +2,7 @@ package io.distsync;
 
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.Nodes.withoutWaitingForTheLoad;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -208,16 +209,6 @@ class CommitConflictTest extends ScriptedStoreTestBase {
             connection().releaseFeeds();
             eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("", "new");
-        }
-    }
-
-    /** A first read does not wait on an interrupted thread. */
-    private static void withoutWaitingForTheLoad(Runnable reads) {
-        Thread.currentThread().interrupt();
-        try {
-            reads.run();
-        } finally {
-            assertThat(Thread.interrupted()).isTrue();
         }
     }
 }

@@ -25,7 +25,7 @@ class CommitMetricsTest extends ScriptedStoreTestBase {
                 builder -> builder.metrics(metrics).timeout(SHORT_TIMEOUT).maxConflicts(2));
         Topic<Counter> topic = nodes.counters();
         node.send(topic, Counter.of(1));
-        assertThat(metrics.count("committed")).isEqualTo(1);
+        eventually().untilAsserted(() -> assertThat(metrics.count("committed")).isEqualTo(1));
         connection().next(Fault.after(() -> nodes.rival(topic, Counter.of(5)), Fault.pass()));
         node.optimisticUpdate(topic, state -> state.plus(1));
         assertThat(metrics.count("conflict")).isEqualTo(1);
@@ -34,8 +34,10 @@ class CommitMetricsTest extends ScriptedStoreTestBase {
         eventually().untilAsserted(() -> assertThat(metrics.count("unknown")).isEqualTo(1));
         connection().always(Fault.unavailable());
         failureOf(() -> node.sendAsync(topic, Counter.of(2)));
-        eventually().untilAsserted(() -> assertThat(metrics.count("notApplied")).isEqualTo(1));
-        assertThat(metrics.count("committed")).isEqualTo(2);
+        eventually().untilAsserted(() -> {
+            assertThat(metrics.count("notApplied")).isEqualTo(1);
+            assertThat(metrics.count("committed")).isEqualTo(2);
+        });
     }
 
     @Test

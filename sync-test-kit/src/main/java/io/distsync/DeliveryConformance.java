@@ -48,17 +48,18 @@ abstract class DeliveryConformance {
                     commits.add(changes);
                 }
             });
+            AtomicInteger reads = new AtomicInteger();
             Together.Running<Integer> reading = Together.start("reading", () -> {
-                int reads = 0;
                 while (!stop.get()) {
                     var entries = replica.entries();
                     assertThat(entries.size()).isIn(0, 2);
                     assertThat(entries.values().stream().map(Versioned::value).distinct())
                             .hasSizeLessThanOrEqualTo(1);
-                    reads++;
+                    reads.incrementAndGet();
                 }
-                return reads;
+                return reads.get();
             });
+            eventually().untilAsserted(() -> assertThat(reads).hasPositiveValue());
             for (int i = 1; i <= 200; i++) {
                 Counter value = Counter.of(i);
                 writer.commit(commit -> commit.put("a", value).put("b", value));
@@ -140,9 +141,10 @@ abstract class DeliveryConformance {
             node.send(topic, Counter.of(1));
             node.delete(topic);
             for (Delivery delivery : Delivery.values()) {
+                Versioned<Counter> deletion = new Versioned<>(Counter.ZERO, nodes().head(topic), false);
                 eventually()
                         .untilAsserted(
-                                () -> assertThat(delivered.changes()).last().matches(state -> !state.present()));
+                                () -> assertThat(delivered.changes()).last().isEqualTo(deletion));
                 Recorder<Counter> listener = new Recorder<>();
                 Subscription subscription = handle.onChange(delivery, listener);
                 Versioned<Counter> written = node.send(topic, Counter.of(2));

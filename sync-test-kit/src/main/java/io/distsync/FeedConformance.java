@@ -215,12 +215,13 @@ abstract class FeedConformance {
             nodes().rivalBurst(topic, 700, 701);
             nodes().storeBytes(topic, "", MALFORMED_JSON);
             nodes().heal(node);
-            eventually()
-                    .untilAsserted(() -> assertThat(every.resets())
-                            .singleElement()
-                            .satisfies(reset -> assertThat(reset.current())
-                                    .isEqualTo(new Versioned<>(Counter.of(1), first, true))));
-            assertThat(every.errors()).hasSize(1);
+            eventually().untilAsserted(() -> {
+                assertThat(every.resets())
+                        .singleElement()
+                        .satisfies(reset ->
+                                assertThat(reset.current()).isEqualTo(new Versioned<>(Counter.of(1), first, true)));
+                assertThat(every.errors()).hasSize(1);
+            });
             assertThat(handle.get()).isEqualTo(Counter.of(1));
             assertThat(handle.status().isCurrent()).isFalse();
             nodes().rival(topic, Counter.of(800));
@@ -279,7 +280,8 @@ abstract class FeedConformance {
         nodes().rival(topic, Counter.of(1));
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
-            assertThat(node.status().notCurrent()).isEmpty();
+            eventually()
+                    .untilAsserted(() -> assertThat(node.status().notCurrent()).isEmpty());
             nodes().cut(node);
             eventually().untilAsserted(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
             FeedStatus stale = handle.status();
@@ -297,7 +299,8 @@ abstract class FeedConformance {
             assertThat(handle.get())
                     .as("a current view includes the missed change")
                     .isEqualTo(Counter.of(2));
-            assertThat(node.status().notCurrent()).isEmpty();
+            eventually()
+                    .untilAsserted(() -> assertThat(node.status().notCurrent()).isEmpty());
         }
     }
 

@@ -2,6 +2,7 @@ package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.join;
+import static io.distsync.Nodes.withoutWaitingForTheLoad;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -265,8 +266,9 @@ abstract class HandleConformance {
         Topic<Counter> topic = nodes().counters();
         Version written = nodes().rival(topic, Counter.of(7));
         try (DistributedSync<Counter> handle = join(node.syncAsync(topic))) {
-            assertThat(handle.status().isCurrent()).isTrue();
-            assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(7), written, true));
+            withoutWaitingForTheLoad(
+                    () -> assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(7), written, true)));
+            awaitCurrent(handle); // the view may have begun to catch up again
         }
     }
 
@@ -353,35 +355,37 @@ abstract class HandleConformance {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.LATEST, listener);
-            eventually().untilAsserted(() -> assertThat(listener.calls()).isEqualTo(1));
-            List<SyncStatus.TopicStatus> topics = new ArrayList<>(node.status().topics());
-            assertThat(topics)
-                    .extracting(SyncStatus.TopicStatus::name)
-                    .containsExactlyInAnyOrder(followed.name(), used.name())
-                    .isSorted();
-            SyncStatus.TopicStatus status = topics.stream()
-                    .filter(topic -> topic.name().equals(followed.name()))
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(status.isFollowed()).isTrue();
-            assertThat(status.version()).isEqualTo(state.version());
-            assertThat(status.value()).isEqualTo(state.value());
-            assertThat(status.type()).contains("Counter");
-            assertThat(status.feed()).isInstanceOf(FeedStatus.Current.class);
-            assertThat(status.pendingUpdates()).isZero();
-            assertThat(status.listeners()).singleElement().satisfies(one -> {
-                assertThat(one.delivery()).isEqualTo(Delivery.LATEST);
-                assertThat(one.lag()).isZero();
-                assertThat(one.failed()).isZero();
-                assertThat(one.resets()).isZero();
+            eventually().untilAsserted(() -> {
+                assertThat(listener.calls()).isEqualTo(1);
+                List<SyncStatus.TopicStatus> topics =
+                        new ArrayList<>(node.status().topics());
+                assertThat(topics)
+                        .extracting(SyncStatus.TopicStatus::name)
+                        .containsExactlyInAnyOrder(followed.name(), used.name())
+                        .isSorted();
+                SyncStatus.TopicStatus status = topics.stream()
+                        .filter(topic -> topic.name().equals(followed.name()))
+                        .findFirst()
+                        .orElseThrow();
+                assertThat(status.isFollowed()).isTrue();
+                assertThat(status.version()).isEqualTo(state.version());
+                assertThat(status.value()).isEqualTo(state.value());
+                assertThat(status.type()).contains("Counter");
+                assertThat(status.feed()).isInstanceOf(FeedStatus.Current.class);
+                assertThat(status.pendingUpdates()).isZero();
+                assertThat(status.listeners()).singleElement().satisfies(one -> {
+                    assertThat(one.delivery()).isEqualTo(Delivery.LATEST);
+                    assertThat(one.lag()).isZero();
+                    assertThat(one.failed()).isZero();
+                    assertThat(one.resets()).isZero();
+                });
+                assertThat(node.status().topics().stream()
+                                .flatMap(topic -> topic.listeners().stream())
+                                .mapToLong(SyncStatus.ListenerStatus::delivered)
+                                .sum())
+                        .isEqualTo(1);
+                assertThat(node.status().notCurrent()).isEmpty();
             });
-            eventually()
-                    .untilAsserted(() -> assertThat(node.status().topics().stream()
-                                    .flatMap(topic -> topic.listeners().stream())
-                                    .mapToLong(SyncStatus.ListenerStatus::delivered)
-                                    .sum())
-                            .isEqualTo(1));
-            assertThat(node.status().notCurrent()).isEmpty();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
+import static io.distsync.Nodes.listeners;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -111,9 +112,17 @@ abstract class MapFeedConformance {
             for (int i = 1; i <= 1_000; i++) {
                 map.put("key" + i % 3, Counter.of(i));
             }
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(listeners(node)).hasSize(3).allMatch(listener -> listener.lag() >= 1_000));
             all.forEach(listener -> listener.gate.open());
-            all.forEach(listener -> eventually()
-                    .untilAsserted(() -> assertThat(listener.resets()).hasSize(1)));
+            eventually().untilAsserted(() -> {
+                assertThat(all)
+                        .allSatisfy(listener -> assertThat(listener.resets()).hasSize(1));
+                // A later snapshot would include the next writes.
+                assertThat(onReplica.snapshots()).hasSize(2);
+                assertThat(onEntries.snapshots()).hasSize(2);
+            });
             map.remove("key0");
             Version head = map.put("last", Counter.of(1_001)).version();
             Map<String, Versioned<Counter>> expected = replica.entries();

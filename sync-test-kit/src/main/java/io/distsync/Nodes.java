@@ -278,6 +278,26 @@ public final class Nodes implements AutoCloseable {
         eventually().untilAsserted(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
     }
 
+    /** Runs the reads on an interrupted thread, where a first read does not wait. */
+    static void withoutWaitingForTheLoad(Runnable reads) {
+        Thread.currentThread().interrupt();
+        try {
+            reads.run();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    /** Waits until the feed of the node has reached the head of the topic. A handle shows the node's writes earlier. */
+    void awaitFeed(SyncService node, Topic<?> topic) {
+        Version head = head(topic);
+        eventually()
+                .untilAsserted(() -> assertThat(node.status().topics())
+                        .filteredOn(status -> status.name().equals(topic.name()))
+                        .extracting(SyncStatus.TopicStatus::position)
+                        .containsExactly(head));
+    }
+
     /** Returns the status of every listener of the node. */
     static List<SyncStatus.ListenerStatus> listeners(SyncService node) {
         return node.status().topics().stream()

@@ -43,6 +43,7 @@ abstract class OverflowConformance {
             for (int i = 2; i <= 3 * SMALL_BUFFER; i++) {
                 node.send(topic, Counter.of(i));
             }
+            nodes().awaitFeed(node, topic); // the buffer has overflowed
             gate.open();
             Versioned<Counter> last = node.send(topic, Counter.of(1_000));
             eventually().untilAsserted(() -> assertThat(slow.resets()).hasSize(1));

@@ -407,7 +407,7 @@ public abstract class RegistryConformance extends RecipeConformance {
         assertThat(view.all()).isEmpty();
         assertThat(view.available()).isEmpty();
         assertThat(view.find("one")).isEmpty();
-        assertThat(view.status().isCurrent()).isTrue();
+        eventually().untilAsserted(() -> assertThat(view.status().isCurrent()).isTrue());
 
         Registration one = a.registry().register(instance("one"));
         Registration two = a.registry().register(instance("two").withWeight(0));

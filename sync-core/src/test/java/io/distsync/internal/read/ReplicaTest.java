@@ -126,8 +126,10 @@ class ReplicaTest {
         MapRecorder<Counter> listener = new MapRecorder<>();
         replica.listeners().addMapListener(listener);
         replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
-        eventually().untilAsserted(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
-        assertThat(listener.errors()).hasSize(1);
+        eventually().untilAsserted(() -> {
+            assertThat(listener.entries()).containsOnlyKeys("a");
+            assertThat(listener.errors()).hasSize(1);
+        });
     }
 
     @Test
