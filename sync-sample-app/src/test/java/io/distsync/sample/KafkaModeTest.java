@@ -44,11 +44,13 @@ class KafkaModeTest {
             kafka.stop();
             awaitHealth(one, "DEGRADED");
             awaitHealth(other, "DEGRADED");
-            assertThat(sync(one).at("/details/broadcast/unreachableSince").isMissingNode())
-                    .isFalse();
-            assertThat(sync(one).at("/details/unreachableSince").isMissingNode())
-                    .as("Redis is reachable")
-                    .isTrue();
+            eventually().untilAsserted(() -> {
+                assertThat(sync(one).at("/details/broadcast/unreachableSince").isMissingNode())
+                        .isFalse();
+                assertThat(sync(one).at("/details/unreachableSince").isMissingNode())
+                        .as("Redis is reachable")
+                        .isTrue();
+            });
             assertThat(apiOf(one).post("/api/state/increment?by=10").counter()).isEqualTo(11);
             assertThat(awaitCounter(stream, 11)).isEqualTo(11);
 

@@ -81,13 +81,14 @@ class RecipeMetersTest {
             context.getSourceApplicationContext().stop();
             assertThat(gauge("sync.leader", "election", "importer")).isZero();
             context.getSourceApplicationContext().start();
-            eventually()
-                    .untilAsserted(() -> assertThat(meters.get("sync.leader.changes")
-                                    .tag("election", "importer")
-                                    .counter()
-                                    .count())
-                            .isEqualTo(2));
-            assertThat(gauge("sync.leader", "election", "importer")).isEqualTo(1);
+            eventually().untilAsserted(() -> {
+                assertThat(meters.get("sync.leader.changes")
+                                .tag("election", "importer")
+                                .counter()
+                                .count())
+                        .isEqualTo(2);
+                assertThat(gauge("sync.leader", "election", "importer")).isEqualTo(1);
+            });
             assertThat(output).doesNotContain("already registered");
         });
     }

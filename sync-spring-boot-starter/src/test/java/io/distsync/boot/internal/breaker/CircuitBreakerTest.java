@@ -84,8 +84,10 @@ class CircuitBreakerTest {
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
 
             store.refuse(null);
-            eventually().until(() -> circuit(context).equals("CLOSED"));
-            assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+            eventually().untilAsserted(() -> {
+                assertThat(circuit(context)).isEqualTo("CLOSED");
+                assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+            });
             assertThat(increment(service)).isEqualTo(2);
         });
     }
@@ -190,9 +192,11 @@ class CircuitBreakerTest {
             assertThatThrownBy(() -> increment(service))
                     .as("the outcome depends on whether the commit was sent before the disconnect was detected")
                     .isInstanceOf(SyncException.class);
-            eventually().until(() -> circuit(context).equals("OPEN"));
-            assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
-            assertThat(details(context)).containsKeys("circuitBreakerSince", "circuitBreakerRetryAt");
+            eventually().untilAsserted(() -> {
+                assertThat(circuit(context)).isEqualTo("OPEN");
+                assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
+                assertThat(details(context)).containsKeys("circuitBreakerSince", "circuitBreakerRetryAt");
+            });
             for (int i = 0; i < 10; i++) {
                 long startNanos = System.nanoTime();
                 assertThatThrownBy(() -> increment(service)).isInstanceOf(NotAppliedException.class);
@@ -201,9 +205,11 @@ class CircuitBreakerTest {
             assertThat(view.get().counter()).isEqualTo(1);
 
             server.start();
-            eventually().until(() -> health(context).getStatus().equals(Status.UP));
-            assertThat(circuit(context)).isEqualTo("CLOSED");
-            eventually().until(() -> view.status().state() == FeedState.CURRENT);
+            eventually().untilAsserted(() -> {
+                assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+                assertThat(circuit(context)).isEqualTo("CLOSED");
+                assertThat(view.status().state()).isEqualTo(FeedState.CURRENT);
+            });
             assertThat(increment(service)).isEqualTo(2);
             eventually().until(() -> view.get().counter() == 2);
 

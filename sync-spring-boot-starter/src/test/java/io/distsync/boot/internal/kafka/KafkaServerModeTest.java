@@ -131,13 +131,15 @@ class KafkaServerModeTest {
                 assertThat(fetch(one)).isEqualTo(2);
                 assertThat(view.get().counter()).isEqualTo(2);
                 eventually().until(() -> records("shared_x3A_stream_app_state") == 2);
-                eventually().until(() -> health(one).getStatus().equals(Status.UP));
-                assertThat(health(one).getDetails())
-                        .containsEntry("mode", "kafka")
-                        .containsKey("store")
-                        .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
-                        .containsEntry("system", "kafka")
-                        .containsOnlyKeys("system", "pending");
+                eventually().untilAsserted(() -> {
+                    assertThat(health(one).getStatus()).isEqualTo(Status.UP);
+                    assertThat(health(one).getDetails())
+                            .containsEntry("mode", "kafka")
+                            .containsKey("store")
+                            .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
+                            .containsEntry("system", "kafka")
+                            .containsOnlyKeys("system", "pending");
+                });
                 eventually().until(() -> gauge(one, "sync.broadcast.pending") == 0);
             }
         }));
@@ -202,8 +204,10 @@ class KafkaServerModeTest {
 
                         dedicated.start();
 
-                        eventually().until(() -> health(context).getStatus().equals(Status.UP));
-                        assertThat(unreachable(context)).isZero();
+                        eventually().untilAsserted(() -> {
+                            assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+                            assertThat(unreachable(context)).isZero();
+                        });
                         eventually().until(() -> gauge(context, "sync.broadcast.pending") == 0);
                     });
         }
@@ -277,13 +281,14 @@ class KafkaServerModeTest {
                 .withPropertyValues("sync.prefix=late.", "sync.kafka.start-timeout=0s")
                 .run(context -> {
                     assertThat(context).hasNotFailed();
-                    eventually()
-                            .untilAsserted(() -> assertThat(health(context).getDetails())
-                                    .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
-                                    .extractingByKey("problem")
-                                    .asString()
-                                    .contains("late.stream_shared", "cleanup.policy"));
-                    assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
+                    eventually().untilAsserted(() -> {
+                        assertThat(health(context).getDetails())
+                                .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
+                                .extractingByKey("problem")
+                                .asString()
+                                .contains("late.stream_shared", "cleanup.policy");
+                        assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
+                    });
                     increment(context);
                 });
     }

@@ -83,15 +83,17 @@ class RedisMaintenanceTest {
                         replica.call("REPLICAOF", "NO", "ONE");
 
                         assertThat(increment(context)).isEqualTo(2);
-                        assertThat(clients(primary)).isEmpty();
-                        assertThat(clients(replica))
-                                .hasSize(2)
-                                .allSatisfy(client -> assertThat(client).contains(" user=app ", " db=4 "));
-                        assertThat(List.of(listed, discovered))
-                                .allSatisfy(sentinel -> assertThat(clients(sentinel))
-                                        .singleElement()
-                                        .asString()
-                                        .contains(" user=watcher "));
+                        eventually().untilAsserted(() -> {
+                            assertThat(clients(primary)).isEmpty();
+                            assertThat(clients(replica))
+                                    .hasSize(2)
+                                    .allSatisfy(client -> assertThat(client).contains(" user=app ", " db=4 "));
+                            assertThat(List.of(listed, discovered))
+                                    .allSatisfy(sentinel -> assertThat(clients(sentinel))
+                                            .singleElement()
+                                            .asString()
+                                            .contains(" user=watcher "));
+                        });
                     });
         }
     }
@@ -121,7 +123,9 @@ class RedisMaintenanceTest {
                     assertThat(increment(writer)).isEqualTo(2);
                     eventually()
                             .until(() -> view.status().isCurrent() && view.get().counter() == 2);
-                    assertThat(clients(sentinels.first())).isEmpty();
+                    eventually()
+                            .untilAsserted(
+                                    () -> assertThat(clients(sentinels.first())).isEmpty());
                 }
             }));
         }

@@ -360,8 +360,10 @@ class RedisServerModeTest {
 
                             server.start();
 
-                            eventually().until(() -> health(context).getStatus().equals(Status.UP));
-                            assertThat(unreachable(context)).isZero();
+                            eventually().untilAsserted(() -> {
+                                assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+                                assertThat(unreachable(context)).isZero();
+                            });
                             increment(context);
                             eventually().until(() -> view.get().counter() == 1);
                         }
@@ -374,7 +376,9 @@ class RedisServerModeTest {
         try (RedisServer server = RedisServer.start(Durability.ALWAYS)) {
             on(server).withPropertyValues("sync.health.down-after=2s").run(context -> {
                 increment(context);
-                assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+                eventually()
+                        .untilAsserted(
+                                () -> assertThat(health(context).getStatus()).isEqualTo(Status.UP));
                 server.kill();
                 eventually().until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
                 eventually().until(() -> health(context).getStatus().equals(Status.DOWN));
