@@ -54,7 +54,7 @@ public class MapRecorder<V> implements MapListener<V> {
         errors.add(error);
     }
 
-    synchronized List<List<MapEntry<V>>> snapshots() {
+    public synchronized List<List<MapEntry<V>>> snapshots() {
         return List.copyOf(snapshots);
     }
 
@@ -68,7 +68,7 @@ public class MapRecorder<V> implements MapListener<V> {
     }
 
     /** Returns the {@code from} position of each reset. */
-    synchronized List<Version> resets() {
+    public synchronized List<Version> resets() {
         return List.copyOf(resets);
     }
 

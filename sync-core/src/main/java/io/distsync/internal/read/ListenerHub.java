@@ -66,6 +66,9 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
     /** Shared by the map listeners that are added between two changes, and collected after they have read it. */
     private @Nullable WeakReference<MapItem.Snapshot<T>> cachedSnapshot;
 
+    /** The reset whose snapshot has not arrived yet. */
+    private MapItem.@Nullable Reset<T> pendingReset;
+
     ListenerHub(Object lock, ReplicaState<T> state, TopicFormat<T> format, ServiceContext context) {
         this.lock = lock;
         this.state = state;
@@ -106,7 +109,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
                     format,
                     Scope.entries(),
                     listener,
-                    state.hasSnapshot() ? List.of(snapshot()) : List.of(),
+                    state.hasSnapshot() ? itemsUpToNow() : List.of(),
                     cursor,
                     Version.ABSENT,
                     this::skipCommits,
@@ -141,15 +144,22 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
     private List<MapItem<T>> skipCommits(Broadcast.Cursor<MapItem<T>> cursor, Version lastDelivered) {
         synchronized (lock) {
             cursor.skip();
-            return List.of(new MapItem.Reset<>(lastDelivered, state.position(), ResetCause.OVERFLOW), snapshot());
+            List<MapItem<T>> items = new ArrayList<>(itemsUpToNow());
+            items.add(0, new MapItem.Reset<>(lastDelivered, state.position(), ResetCause.OVERFLOW));
+            return items;
         }
+    }
+
+    /** Returns the items that precede a new cursor. */
+    private List<MapItem<T>> itemsUpToNow() {
+        return pendingReset == null ? List.of(snapshot()) : List.of(snapshot(), pendingReset);
     }
 
     private MapItem.Snapshot<T> snapshot() {
         MapItem.Snapshot<T> snapshot = cachedSnapshot == null ? null : cachedSnapshot.get();
         if (snapshot == null) {
             List<MapItem.Stored<T>> entries = new ArrayList<>();
-            state.contents().copy().forEach((key, value) -> entries.add(new MapItem.Stored<>(key, value, null)));
+            state.contents().keys().forEach(key -> addDelivered(entries, key, null));
             snapshot = new MapItem.Snapshot<>(entries, Set.of(), state.position());
             cachedSnapshot = new WeakReference<>(snapshot);
         }
@@ -190,6 +200,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
 
     void publishSnapshot(ReplicaState.AppliedSnapshot snapshot) {
         invalidateSnapshot();
+        pendingReset = null;
         if (snapshot.afterReset()) {
             states.append(new Reset<>(state.position(), state.delivered()));
         } else if (state.delivered().present()) {
@@ -200,31 +211,36 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
             if (!snapshot.errors().isEmpty()) {
                 commits.append(new MapItem.Failed<>(snapshot.errors()));
             }
-            commits.publish(new MapItem.Snapshot<>(visibleEntries(snapshot.entries()), Set.of(), state.position()));
+            commits.publish(new MapItem.Snapshot<>(deliveredEntries(snapshot.entries()), Set.of(), state.position()));
         }
     }
 
     /** Notifies map listeners. Listeners of the single state receive the reset with the snapshot that follows. */
     void publishReset(Version from, Version to) {
-        commits.publish(new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE));
+        pendingReset = new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE);
+        commits.publish(pendingReset);
     }
 
     void publishViewState(FeedState viewState) {
         commits.publish(new MapItem.State<>(viewState));
     }
 
-    void invalidateSnapshot() {
+    private void invalidateSnapshot() {
         cachedSnapshot = null;
     }
 
-    private List<MapItem.Stored<T>> visibleEntries(Collection<Entry> stored) {
+    private List<MapItem.Stored<T>> deliveredEntries(Collection<Entry> stored) {
         List<MapItem.Stored<T>> entries = new ArrayList<>(stored.size());
-        for (Entry entry : stored) {
-            ViewValue<T> value = state.contents().entry(entry.key());
-            if (value != null) {
-                entries.add(new MapItem.Stored<>(entry.key(), value, entry.leaseId()));
-            }
-        }
+        stored.forEach(entry -> addDelivered(entries, entry.key(), entry.leaseId()));
         return entries;
+    }
+
+    /** Ignores an own write that is ahead of the feed, because a listener would not learn of its loss. */
+    private void addDelivered(List<MapItem.Stored<T>> entries, String key, @Nullable String leaseId) {
+        ViewValue<T> value =
+                key.isEmpty() ? state.delivered() : state.contents().entryOfFeed(key);
+        if (value != null && value.present()) {
+            entries.add(new MapItem.Stored<>(key, value, leaseId));
+        }
     }
 }

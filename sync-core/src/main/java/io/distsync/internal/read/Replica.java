@@ -219,8 +219,8 @@ final class Replica<T> implements ChangeListener, LocalView {
         synchronized (this) {
             wroteWhileLoading |= isLoading;
             for (Change change : outcomes) {
-                if (change != null && state.applyOwnWrite(change)) {
-                    listeners.invalidateSnapshot();
+                if (change != null) {
+                    state.applyOwnWrite(change);
                 }
             }
         }
@@ -275,7 +275,7 @@ final class Replica<T> implements ChangeListener, LocalView {
         if (hasData && format.topic().options().idleMillis() == Long.MAX_VALUE) {
             Rewinds.onReset(context.backend(), format.topic().name(), from, to);
         }
-        state.beginReset();
+        state.beginReset(from, to);
         LogEvent.VIEW_RESET
                 .on(log)
                 .log(
@@ -289,7 +289,6 @@ final class Replica<T> implements ChangeListener, LocalView {
     @Override
     public synchronized void onState(FeedState feedState) {
         if (!closed && state.applyFeedState(feedState)) {
-            listeners.invalidateSnapshot();
             signalAll();
             updateStatus();
         }

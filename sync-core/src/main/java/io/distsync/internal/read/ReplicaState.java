@@ -122,16 +122,15 @@ final class ReplicaState<T> {
         }
     }
 
-    /** Applies a write of this node. Returns false if the feed has already passed it, or if it is undecodable. */
-    boolean applyOwnWrite(Change change) {
+    /** Applies a write of this node, unless the feed has already passed it. */
+    void applyOwnWrite(Change change) {
         if (!change.version().isNewerThan(position)) {
-            return false;
+            return;
         }
         try {
             contents.write(change.key(), ViewValue.of(format, change));
-            return true;
         } catch (UndecodableStateException e) {
-            return false; // reported when the feed delivers the value
+            // reported when the feed delivers the value
         }
     }
 
@@ -175,7 +174,10 @@ final class ReplicaState<T> {
     }
 
     /** Makes the next snapshot replace all entries, regardless of their versions. */
-    void beginReset() {
+    void beginReset(Version from, Version to) {
+        if (feedState == FeedState.CURRENT || !to.isNewerThan(from)) {
+            contents.expectOwnWritesInReset();
+        }
         resetting = true;
         partialSnapshot = null;
     }
@@ -185,7 +187,9 @@ final class ReplicaState<T> {
         if (next == feedState) {
             return false;
         }
-        if (feedState == FeedState.STALE && next == FeedState.RESYNCING) {
+        if (feedState == FeedState.CURRENT) {
+            contents.expectOwnWritesInReset();
+        } else if (feedState == FeedState.STALE && next == FeedState.RESYNCING) {
             contents.expectOwnWrites();
         } else if (next == FeedState.CURRENT) {
             contents.revertLostWrites(delivered);
@@ -207,7 +211,7 @@ final class ReplicaState<T> {
             }
         }
         if (resetting) {
-            contents.reset(decoded, skipped);
+            contents.reset(decoded, skipped, position, delivered);
         } else {
             contents.load(decoded, skipped, position);
         }

@@ -3,9 +3,11 @@ package io.distsync.internal.read;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,9 @@ final class ViewContents<T> {
      * after an interruption, it has delivered every earlier write that still exists. The remaining own writes are lost,
      * and their entries revert to `feedValues`.
      *
+     * Resets. The snapshot of a reset is requested after the feed has ceased to be current. An own write from before that
+     * moment is in the snapshot, or it is lost. A later own write can be newer than the snapshot, and stays visible.
+     *
      * Undecodable values. An entry whose newest value cannot be decoded keeps its last good value. After a reset, that
      * value may belong to a lost history. Its version is then not comparable with new versions, so any good value
      * replaces it.
@@ -41,6 +46,9 @@ final class ViewContents<T> {
 
     /** The newest own write from before an interruption of the feed. Cleared when the feed is current again. */
     private @Nullable Version newestUnconfirmedWrite;
+
+    /** The newest own write that the snapshot of a reset replaces in any case. */
+    private Version newestWriteBeforeReset = Version.ABSENT;
 
     /** The values from the feed for the entries that show a newer own write. */
     private final Map<String, ViewValue<T>> feedValues = new HashMap<>(0);
@@ -66,6 +74,12 @@ final class ViewContents<T> {
         return found == null || !found.present() ? null : found;
     }
 
+    /** Returns the value that the feed has delivered for an entry other than the single state, or {@code null}. */
+    @Nullable
+    ViewValue<T> entryOfFeed(String key) {
+        return feedValues.containsKey(key) ? feedValues.get(key) : entries.get(key);
+    }
+
     /** Returns whether the view has entries besides the single state. */
     boolean hasEntries() {
         return !entries.isEmpty();
@@ -83,6 +97,13 @@ final class ViewContents<T> {
             }
         });
         return copy;
+    }
+
+    /** Returns the keys in order, including the empty key and those of own deletions that the feed has not delivered. */
+    Set<String> keys() {
+        Set<String> keys = new TreeSet<>(entries.keySet());
+        keys.add("");
+        return keys;
     }
 
     /** Returns whether the newest value of every entry could be decoded. */
@@ -118,6 +139,11 @@ final class ViewContents<T> {
     /** Marks all own writes so far as unconfirmed. Called when the feed resumes after an interruption. */
     void expectOwnWrites() {
         newestUnconfirmedWrite = newestOwnWrite;
+    }
+
+    /** Makes the snapshot of a reset replace all own writes so far. */
+    void expectOwnWritesInReset() {
+        newestWriteBeforeReset = newestOwnWrite;
     }
 
     /**
@@ -199,19 +225,46 @@ final class ViewContents<T> {
     }
 
     /**
-     * Applies a snapshot after a reset. The snapshot replaces earlier values regardless of their versions.
+     * Applies a snapshot after a reset. The snapshot replaces earlier values regardless of their versions, apart from the
+     * own writes that it cannot contain yet.
      *
      * @param skipped the keys of undecodable entries
+     * @param delivered the single state as the feed has delivered it before the reset
      */
-    void reset(Map<String, ViewValue<T>> stored, Set<String> skipped) {
-        feedValues.clear();
+    void reset(Map<String, ViewValue<T>> stored, Set<String> skipped, Version head, ViewValue<T> delivered) {
+        Set<String> kept =
+                ownWritesAfter(head.isNewerThan(newestWriteBeforeReset) ? head : newestWriteBeforeReset, delivered);
+        feedValues.keySet().retainAll(kept);
+        feedValues.replaceAll((key, former) -> ViewValue.absent(format, Version.ABSENT));
         undecodable.clear();
-        entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key));
-        if (!stored.containsKey("") && !skipped.contains("")) {
+        entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key) && !kept.contains(key));
+        if (!stored.containsKey("") && !skipped.contains("") && !kept.contains("")) {
             single = ViewValue.absent(format, Version.ABSENT);
         }
-        stored.forEach(this::show);
-        skipped.forEach(key -> undecodable.put(key, true));
+        stored.forEach((key, value) -> {
+            if (kept.contains(key)) {
+                applyFromFeed(key, value);
+            } else {
+                show(key, value);
+            }
+        });
+        skipped.forEach(key -> undecodable.put(key, !kept.contains(key)));
+    }
+
+    /** Returns the keys that show an own write after the version, which the feed has not delivered. */
+    private Set<String> ownWritesAfter(Version version, ViewValue<T> delivered) {
+        Set<String> keys = new HashSet<>();
+        if (single.version().isNewerThan(delivered.version())
+                && single.version().isNewerThan(version)) {
+            keys.add("");
+        }
+        for (String key : feedValues.keySet()) {
+            ViewValue<T> visible = entries.get(key);
+            if (visible != null && visible.version().isNewerThan(version)) {
+                keys.add(key);
+            }
+        }
+        return keys;
     }
 
     private void show(String key, ViewValue<T> value) {

@@ -70,7 +70,7 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
 
     @Test
     void snapshotAfterAResetReplacesNewerValuesWithItsLastPage() {
-        state.beginReset();
+        state.beginReset(new Version(1, 5, 5), new Version(1, 2, 2));
         assertThat(state.applyPage(page("", 2, true), this)).isNull();
         assertThat(visibleRevision()).isEqualTo(5);
 
@@ -91,10 +91,10 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
 
     @Test
     void resetDiscardsTheHeadOfAnIncompleteSnapshot() {
-        state.beginReset();
+        state.beginReset(new Version(1, 5, 5), new Version(1, 4, 4));
         state.applyPage(page("a", 4, true), this);
 
-        state.beginReset();
+        state.beginReset(new Version(1, 4, 4), new Version(1, 2, 2));
         state.applyPage(page("a", 2, true), this);
         state.applyPage(page("b", 3, false), this);
 

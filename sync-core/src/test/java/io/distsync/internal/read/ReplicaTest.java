@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.Counter;
+import io.distsync.MapEntry;
 import io.distsync.MapRecorder;
 import io.distsync.Recorder;
 import io.distsync.SyncMetrics;
@@ -30,10 +31,14 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +108,97 @@ class ReplicaTest {
     }
 
     @Test
+    void ownWritesDuringAReloadStayVisible() {
+        replica.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        replica.onState(FeedState.CURRENT);
+        replica.onState(FeedState.RESYNCING);
+
+        replica.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))));
+        replica.onReset(version(10), version(900));
+        replica.acknowledged(List.of(change("b", 903, null), change("c", 904, counter(2))));
+        replica.onSnapshot(page(900, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        replica.onState(FeedState.CURRENT);
+
+        assertThat(revisions()).isEqualTo(Map.of("", 901L, "a", 902L, "c", 904L));
+    }
+
+    @Test
+    void reloadDropsOwnWritesThatItShouldHaveContained() {
+        replica.onSnapshot(page(10, entry("a", 10, counter(1))));
+        replica.onState(FeedState.CURRENT);
+        replica.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))));
+
+        replica.onState(FeedState.RESYNCING);
+        replica.onReset(version(10), version(900));
+        replica.onSnapshot(page(900, entry("a", 10, counter(1))));
+
+        assertThat(revisions()).isEqualTo(Map.of("a", 10L));
+    }
+
+    @Test
+    void reloadAfterARewindDropsEarlierOwnWrites() {
+        replica.onSnapshot(page(700, entry("a", 10, counter(1))));
+        replica.acknowledged(List.of(change("a", 701, counter(2))));
+
+        replica.onReset(version(700), version(300));
+        replica.onSnapshot(page(300, entry("a", 10, counter(1))));
+
+        assertThat(revisions()).isEqualTo(Map.of("a", 10L));
+    }
+
+    @Test
+    void listenerReceivesNoOwnWriteThatTheStoreLosesAfterAReload() {
+        MapRecorder<Counter> listener = new MapRecorder<>();
+        replica.listeners().addMapListener(listener);
+        replica.onReset(version(10), version(900));
+        replica.acknowledged(List.of(change("a", 901, counter(2))));
+        replica.onSnapshot(page(900, entry("a", 10, counter(1))));
+
+        replica.onState(FeedState.STALE);
+        replica.onState(FeedState.RESYNCING);
+        replica.onState(FeedState.CURRENT);
+
+        assertThat(revisions()).isEqualTo(Map.of("a", 10L));
+        eventually()
+                .untilAsserted(() -> assertThat(listener.snapshots())
+                        .singleElement()
+                        .satisfies(entries ->
+                                assertThat(entries).extracting(MapEntry::value).containsExactly(Counter.of(1))));
+    }
+
+    @Test
+    @DisplayName("F5: a new listener receives no own write before the feed does, because the store may still lose it")
+    void newListenerStartsWithTheEntriesOfTheFeed() {
+        replica.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        replica.acknowledged(List.of(change("", 11, counter(2)), change("a", 12, counter(2))));
+        replica.acknowledged(List.of(change("b", 13, null), change("c", 14, counter(2))));
+
+        MapRecorder<Counter> listener = new MapRecorder<>();
+        replica.listeners().addMapListener(listener);
+
+        eventually().until(() -> !listener.snapshots().isEmpty());
+        assertThat(listener.snapshots().get(0))
+                .extracting(entry -> entry.key() + entry.versioned().version().revision())
+                .containsExactly("8", "a9", "b10");
+    }
+
+    @Test
+    @DisplayName("F31: a listener that registers during a reload is reset before the new snapshot")
+    void listenerThatRegistersDuringAReloadIsReset() {
+        replica.onSnapshot(page(10, entry("a", 10, counter(1))));
+        replica.onReset(version(10), version(900));
+
+        MapRecorder<Counter> listener = new MapRecorder<>();
+        replica.listeners().addMapListener(listener);
+        replica.onSnapshot(page(900, entry("a", 900, counter(2))));
+
+        eventually().untilAsserted(() -> {
+            assertThat(listener.snapshots()).hasSize(2);
+            assertThat(listener.resets()).hasSize(1);
+        });
+    }
+
+    @Test
     void ownWriteStaysVisibleIfItsSuccessorIsUndecodable() {
         replica.seed(new CachedEntry(version(1), counter(1)));
         replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
@@ -166,6 +262,13 @@ class ReplicaTest {
         }
     }
 
+    private Map<String, Long> revisions() {
+        Map<String, Long> revisions = new HashMap<>();
+        replica.entries()
+                .forEach((key, value) -> revisions.put(key, value.version().revision()));
+        return revisions;
+    }
+
     private Payload counter(long value) {
         return Payload.of(Counter.of(value), format);
     }
@@ -182,14 +285,14 @@ class ReplicaTest {
         return new Entry(key, payload, version(revision), null);
     }
 
-    private static Change change(String key, long revision, Payload payload) {
+    private static Change change(String key, long revision, @Nullable Payload payload) {
         return new Change(
                 version(revision),
                 revision - 1,
                 key,
                 Version.ABSENT,
                 payload,
-                Change.Cause.WRITE,
+                payload == null ? Change.Cause.DELETE : Change.Cause.WRITE,
                 new RequestId(1, revision),
                 0,
                 1);
