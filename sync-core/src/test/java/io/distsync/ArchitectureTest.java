@@ -23,10 +23,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.backend.LeaseRule;
 import io.distsync.event.AppendResult;
 import io.distsync.event.EventsGoneException;
 import io.distsync.event.Expected;
 import io.distsync.event.WrongVersionException;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.read.TopicViews;
 import io.distsync.internal.service.OwnerDeclarations;
@@ -40,7 +42,10 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -338,6 +343,20 @@ class ArchitectureTest {
             .allowEmptyShould(true)
             .because("time arrives through the constructor: tests move it by hand, and elapsed time is never"
                     + " wall-clock");
+
+    /** The SPI may not use {@link Randomness}. It draws only the ids of fixed leases, which decide nothing. */
+    @ArchTest
+    static final ArchRule onlyRandomnessDrawsUnseededValues = noClasses()
+            .that(not(belongToAnyOf(Randomness.class, LeaseRule.class)))
+            .should()
+            .callMethod(ThreadLocalRandom.class, "current")
+            .orShould()
+            .callMethod(UUID.class, "randomUUID")
+            .orShould()
+            .callMethod(Math.class, "random")
+            .orShould()
+            .callConstructor(Random.class)
+            .because("one seed must determine a whole run of the simulation");
 
     @Test
     void onlyApiTypesShareASimpleName() {

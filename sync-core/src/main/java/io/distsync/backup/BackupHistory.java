@@ -15,6 +15,7 @@ import io.distsync.codec.JacksonCodec;
 import io.distsync.error.SyncException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.DateTimeException;
@@ -57,7 +58,7 @@ final class BackupHistory {
             List<Mutation> mutations =
                     new ArrayList<>(List.of(Mutation.putSequential("", encode(backup, origin), LeaseRule.none())));
             page.entries().stream().skip(CAPACITY - 1).forEach(entry -> mutations.add(Mutation.delete(entry.key())));
-            RequestId request = new RequestId(UUID.randomUUID().getLeastSignificantBits(), 1);
+            RequestId request = new RequestId(Randomness.uuid().getLeastSignificantBits(), 1);
             Version known = page.head();
             CommitResult result;
             do {

@@ -10,12 +10,12 @@ import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.LossWatch;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -47,7 +47,7 @@ final class BackupRun {
         requireNoUnfinishedRestore();
         writer = new BackupWriter(
                 out,
-                UUID.randomUUID(),
+                Randomness.uuid(),
                 store.backend().info().name(),
                 origin,
                 store.time().epochMillis());

@@ -15,6 +15,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -166,7 +166,7 @@ final class CheckedWrites {
     }
 
     private CommitResult send(Target target, Version known, List<Check> checks, List<Mutation> mutations) {
-        RequestId request = new RequestId(UUID.randomUUID().getLeastSignificantBits(), 1);
+        RequestId request = new RequestId(Randomness.uuid().getLeastSignificantBits(), 1);
         Commit commit =
                 new Commit(target.topic(), request, known, checks, mutations, Selection.none(), target.options());
         boolean before = mayHaveWritten;

@@ -17,6 +17,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -140,7 +141,7 @@ record RestoreMarker(
     }
 
     private void commit(StoreRequests store, List<Check> checks, List<Mutation> mutations) {
-        RequestId request = new RequestId(UUID.randomUUID().getLeastSignificantBits(), 1);
+        RequestId request = new RequestId(Randomness.uuid().getLeastSignificantBits(), 1);
         Commit commit = Commit.of(TOPIC, request, head, checks, mutations);
         if (store.call(() -> store.backend().commit(commit)) instanceof CommitResult.TooOld tooOld) {
             // The checks make the commit safe to repeat with the head that the store has named.

@@ -3,6 +3,7 @@ package io.distsync.backup;
 import io.distsync.backup.BackupProgress.Phase;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class RestoreRun {
     private final BackupOrigin origin;
     private final RestoreOptions options;
     private final ProgressReporter progress;
-    private final String leaseId = UUID.randomUUID().toString();
+    private final String leaseId = Randomness.uuid().toString();
     private boolean replacesBookkeeping;
     private boolean mayHaveWritten;
     private long renewedNanos;

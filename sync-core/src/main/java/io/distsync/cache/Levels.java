@@ -10,6 +10,7 @@ import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Stamp;
 import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.cache.CacheFormat;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.text.TopicName;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +153,7 @@ final class Levels<V> {
             return null;
         }
         return new Claim(
-                ThreadLocalRandom.current().nextLong(1, Limits.MAX_INTEGER),
+                Randomness.current().nextLong(1, Limits.MAX_INTEGER),
                 TOKEN_LIFETIME.plus(options.hardTimeout()),
                 intent == Intent.MAY_FILL ? Duration.ZERO : options.loadWait(),
                 intent == Intent.LOAD || intent == Intent.REFRESH,
@@ -339,7 +339,7 @@ final class Levels<V> {
     }
 
     private Duration timeToLive(@Nullable V value) {
-        return CacheRules.timeToLive(options, value, ThreadLocalRandom.current().nextDouble());
+        return CacheRules.timeToLive(options, value, Randomness.current().nextDouble());
     }
 
     private Duration timeToLive(Ticket ticket, @Nullable V value) {

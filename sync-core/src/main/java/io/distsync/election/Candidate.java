@@ -11,6 +11,7 @@ import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
@@ -20,7 +21,6 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -46,7 +46,7 @@ final class Candidate implements Candidacy {
     private final SyncElections elections;
     private final String name;
     private final CandidateOptions options;
-    private final String id = UUID.randomUUID().toString();
+    private final String id = Randomness.uuid().toString();
     private final String queueKey = Succession.key(id);
     private final Mailbox mailbox = Mailbox.direct(
             failure -> LogEvent.ELECTION_FAILED.on(log).setCause(failure).log("An election step failed"));

@@ -18,6 +18,7 @@ import io.distsync.event.internal.format.EventId;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.read.AppendWatch;
 import io.distsync.event.internal.read.Positions;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -97,7 +98,7 @@ final class EventLog<E> {
         this.watch = new AppendWatch(topic, readThreads);
         this.idempotencyWindow = idempotencyWindow;
         this.work = new EventWork(() -> HandlerStart.now(this));
-        this.firstId = UUID.randomUUID();
+        this.firstId = Randomness.uuid();
         this.generatedIds = new AtomicLong();
     }
 

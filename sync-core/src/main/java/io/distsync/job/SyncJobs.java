@@ -5,6 +5,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.UnaryOperator;
@@ -324,7 +324,7 @@ public final class SyncJobs implements AutoCloseable {
 
         private final RecipeRuntime.Builder runtime;
         private String topic = OWNER.topicName("default");
-        private String node = UUID.randomUUID().toString();
+        private String node = Randomness.uuid().toString();
         private InstantSource clock = InstantSource.system();
         private Duration maxClockSkew = Duration.ofMinutes(1);
         private int concurrency = 8;

@@ -12,6 +12,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
@@ -28,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -234,8 +234,7 @@ final class Registrant {
     }
 
     private Duration randomJitter() {
-        return Duration.ofNanos(
-                ThreadLocalRandom.current().nextLong(options.jitter().toNanos() + 1));
+        return Duration.ofNanos(Randomness.current().nextLong(options.jitter().toNanos() + 1));
     }
 
     private void complete(List<CompletableFuture<RegistrationStatus>> futures, RegistrationStatus status) {

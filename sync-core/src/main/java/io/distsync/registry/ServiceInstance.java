@@ -1,8 +1,8 @@
 package io.distsync.registry;
 
+import io.distsync.internal.concurrent.Randomness;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 
 /**
  * One running instance of a service. Immutable; the {@code with} methods return copies.
@@ -52,7 +52,7 @@ public record ServiceInstance(
     public static ServiceInstance of(String service, String host, int port) {
         return new ServiceInstance(
                 service,
-                UUID.randomUUID().toString(),
+                Randomness.uuid().toString(),
                 host,
                 port,
                 false,

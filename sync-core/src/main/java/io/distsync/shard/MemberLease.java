@@ -1,11 +1,11 @@
 package io.distsync.shard;
 
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ final class MemberLease {
     /** Writes the entry. A retry uses the same id, because the failed commit may have been applied. */
     void join(ShardMember member) {
         if (entry == null) {
-            String newId = UUID.randomUUID().toString();
+            String newId = Randomness.uuid().toString();
             id = newId;
             entry = entries.entry(StoredGroupEntry.memberKey(newId), ttl, reason -> onLeaseLost(newId, reason));
         }

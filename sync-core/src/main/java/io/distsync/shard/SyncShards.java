@@ -7,6 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.inventory.NamedTopics;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -19,7 +20,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -197,7 +197,7 @@ public final class SyncShards implements AutoCloseable {
     public static final class Builder {
 
         private final RecipeRuntime.Builder runtime;
-        private Supplier<String> owner = () -> UUID.randomUUID().toString();
+        private Supplier<String> owner = () -> Randomness.uuid().toString();
         private ShardOptions defaults = ShardOptions.defaults();
 
         private Builder(SyncService service) {

@@ -1,12 +1,12 @@
 package io.distsync.backend.kafka;
 
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -80,8 +80,7 @@ final class ClientConfig {
     private final Map<String, Object> consumer;
     private final Map<String, Object> overrides;
     private final int maxPayloadBytes;
-    private final String id =
-            HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    private final String id = HexFormat.of().toHexDigits(Randomness.current().nextInt());
 
     ClientConfig(
             Map<String, Object> admin,

@@ -14,6 +14,7 @@ import io.distsync.backend.support.TopicStore;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.backend.Transfers;
 import io.distsync.internal.concurrent.HeldTopics.Lock;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -138,7 +138,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
     @Override
     public @Nullable Version raiseFence(String topic, String name, Version token) {
         acquire(Lock.fence(topic, name));
-        RequestId request = new RequestId(ThreadLocalRandom.current().nextLong(), 1);
+        RequestId request = new RequestId(Randomness.current().nextLong(), 1);
         CommitResult result = run(
                 topic,
                 store -> store.commit(

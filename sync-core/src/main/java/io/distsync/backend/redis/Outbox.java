@@ -13,6 +13,7 @@ import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.MalformedDataException;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -108,8 +108,7 @@ public final class Outbox {
 
     /** Adds jitter to the age limit. Otherwise the same node would always be the first to find an overdue commit. */
     private static byte[][] arguments(int limit) {
-        long minAgeMillis =
-                OVERDUE_AFTER.toMillis() + ThreadLocalRandom.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
+        long minAgeMillis = OVERDUE_AFTER.toMillis() + Randomness.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
         return new byte[][] {POLL, ScriptArguments.ascii(minAgeMillis), ScriptArguments.ascii(limit)};
     }
 

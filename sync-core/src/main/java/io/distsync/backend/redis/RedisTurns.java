@@ -13,12 +13,12 @@ import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.TurnScript;
 import io.distsync.backend.redis.internal.script.TurnScript.Handover;
 import io.distsync.backend.support.AbstractTurns;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.time.Scheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +85,7 @@ final class RedisTurns extends AbstractTurns {
 
     /** Subscribes to a unique pseudo-topic that belongs to the slot. */
     private Inbox subscribe(int slot) {
-        String prefix = "!turns:" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + ":";
+        String prefix = "!turns:" + Long.toHexString(Randomness.uuid().getLeastSignificantBits()) + ":";
         int suffix = 0;
         while (names.slot(prefix + suffix) != slot) {
             suffix++;

@@ -11,6 +11,7 @@ import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +89,7 @@ final class Sweeper {
     }
 
     void start() {
-        long first = ThreadLocalRandom.current().nextLong(interval.toNanos()) + 1; // spreads nodes that start together
+        long first = Randomness.current().nextLong(interval.toNanos()) + 1; // spreads nodes that start together
         scheduler.schedule(this::sweep, Duration.ofNanos(first));
         scheduler.schedule(this::verifyHeads, heartbeat);
     }

@@ -3,12 +3,12 @@ package io.distsync.internal.admin;
 import io.distsync.backend.Check;
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * A fence that nodes raise while they use the store. A store that has lost nothing never lowers a fence, and raising one creates no
@@ -19,7 +19,7 @@ import java.util.UUID;
 record Witness(String name, long count) {
 
     static Witness create() {
-        return new Witness(UUID.randomUUID().toString(), 0);
+        return new Witness(Randomness.uuid().toString(), 0);
     }
 
     /** Reads all witnesses. There are several only if nodes have created them at the same time. */

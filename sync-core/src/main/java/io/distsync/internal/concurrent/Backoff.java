@@ -1,7 +1,6 @@
 package io.distsync.internal.concurrent;
 
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Exponential back-off with jitter. The ceiling doubles with each retry. The delay is a random time between half of the
@@ -24,6 +23,6 @@ public record Backoff(Duration initial, Duration max) {
         long initialNanos = initial.toNanos();
         boolean overflows = retry >= Long.numberOfLeadingZeros(initialNanos);
         long ceiling = overflows ? max.toNanos() : Math.min(max.toNanos(), initialNanos << retry);
-        return Duration.ofNanos(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling));
+        return Duration.ofNanos(Randomness.current().nextLong(ceiling / 2, ceiling));
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.internal.lease;
 
+import io.distsync.internal.concurrent.Randomness;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,7 +20,7 @@ public final class LeaseIds {
 
     /** Returns a new id that contains the given time. */
     public static String create(long epochMillis) {
-        UUID random = UUID.randomUUID();
+        UUID random = Randomness.uuid();
         long high = (epochMillis << 16) | 0x7000 | (random.getMostSignificantBits() & 0xfff);
         return new UUID(high, random.getLeastSignificantBits()).toString();
     }

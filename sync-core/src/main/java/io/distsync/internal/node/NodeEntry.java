@@ -9,13 +9,13 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.SyncException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class NodeEntry implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int CHECKS_PER_RENEWAL = 10;
 
-    private final String leaseId = UUID.randomUUID().toString();
+    private final String leaseId = Randomness.uuid().toString();
     private final SyncService service;
     private final StoreAccess store;
     private final Supplier<StoredNode> description;

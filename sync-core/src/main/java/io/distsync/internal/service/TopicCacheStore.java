@@ -17,12 +17,12 @@ import io.distsync.backend.Subscription;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.cache.InvalidationMessages;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
     private static final int HEADER_LINES = 3;
     private static final String NO_SENDER = "-";
 
-    private final String sender = UUID.randomUUID().toString();
+    private final String sender = Randomness.uuid().toString();
     private final TopicRuntime<String> topic;
     private final LoadTokens tokens;
     private volatile Subscription subscription = () -> {};

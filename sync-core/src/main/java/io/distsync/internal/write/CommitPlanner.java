@@ -7,6 +7,7 @@ import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.TopicFormat;
@@ -14,7 +15,6 @@ import io.distsync.version.Version;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class CommitPlanner<T> {
     private final TopicFormat<T> format;
     private final SyncBackend backend;
     private final EntryCache cache = new EntryCache();
-    private final long senderId = ThreadLocalRandom.current().nextLong();
+    private final long senderId = Randomness.current().nextLong();
     private long sequence;
     private volatile @Nullable LocalView replica;
 
@@ -159,6 +159,6 @@ final class CommitPlanner<T> {
 
     /** Returns an id far above those of the commits. Any thread may call this method. */
     RequestId nextPlaceId() {
-        return new RequestId(senderId, ThreadLocalRandom.current().nextLong(1L << 52, 1L << 53));
+        return new RequestId(senderId, Randomness.current().nextLong(1L << 52, 1L << 53));
     }
 }

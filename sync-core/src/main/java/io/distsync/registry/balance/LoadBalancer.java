@@ -1,7 +1,7 @@
 package io.distsync.registry.balance;
 
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.registry.ServiceInstance;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +100,6 @@ public interface LoadBalancer {
     }
 
     private static long randomBits() {
-        return ThreadLocalRandom.current().nextLong();
+        return Randomness.current().nextLong();
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.registry.balance;
 
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.registry.ServiceInstance;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ final class RoundRobin implements LoadBalancer {
 
     /** Returns a random start, so that processes that start together do not all call the same instance first. */
     static long randomStart() {
-        return ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
+        return Randomness.current().nextInt(Integer.MAX_VALUE);
     }
 
     @Override

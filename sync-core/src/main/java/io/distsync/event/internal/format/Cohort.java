@@ -5,13 +5,13 @@ import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -28,7 +28,7 @@ public record Cohort(String key, Version version, int members, int chunks, byte[
     public record Extent(int chunk, long first, long last) {}
 
     public static Cohort create() {
-        return new Cohort(Keys.cohort(UUID.randomUUID()), Version.ABSENT, 0, 0, new byte[0]);
+        return new Cohort(Keys.cohort(Randomness.uuid()), Version.ABSENT, 0, 0, new byte[0]);
     }
 
     public static Cohort of(String key, Versioned<byte[]> stored) {
