@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 
 /**
@@ -260,6 +261,12 @@ public final class SyncLocks implements AutoCloseable {
          */
         public Builder scheduler(Scheduler value) {
             runtime.scheduler(value);
+            return this;
+        }
+
+        /** Sets the callback pool for a test. The locks close the pool. */
+        Builder callbackPool(ExecutorService value) {
+            runtime.callbackPool(() -> value);
             return this;
         }
 

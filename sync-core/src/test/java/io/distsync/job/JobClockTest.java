@@ -1,6 +1,6 @@
 package io.distsync.job;
 
-import static io.distsync.job.JobFaults.YEAR_MILLIS;
+import static io.distsync.simulation.ClusterFault.YEAR_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.job.JobClock.Reading;

@@ -2,33 +2,22 @@ package io.distsync.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.LeaseRule;
+import io.distsync.simulation.ClusterFault;
+import io.distsync.simulation.Fault;
+import io.distsync.simulation.SimulatedNode;
+import io.distsync.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults into a simulation. Each fault waits until an attempt reaches a certain phase, and then strikes its node. */
 final class JobFaults {
-
-    static final long YEAR_MILLIS = 365 * 86_400_000L;
-
-    enum Fault {
-        KILL,
-        PAUSE,
-        STORE_RESTART,
-        LOST_REPLIES,
-        LOST_REQUESTS,
-        LAGGING_FEED,
-        ROLLING_RESTART,
-        SKEW,
-        YEAR_AHEAD,
-        HAND_OVER
-    }
 
     enum Phase {
         /** The store has applied the claim, and the reply is on its way. */
@@ -44,24 +33,31 @@ final class JobFaults {
 
     private record Strike(Fault fault, Phase phase) {}
 
-    private final JobSimulation world;
+    private final Simulation world;
+    private final JobLedger ledger;
     private final List<Strike> plan = new ArrayList<>();
-    private final Map<Fault, Integer> hits = new EnumMap<>(Fault.class);
+    private final Map<Fault, Integer> hits = new HashMap<>();
     private final Set<Fault> uncounted = new HashSet<>();
-    private Consumer<SimulatedNode> handOver = node -> {};
     private @Nullable Strike armed;
     private long armedMillis;
 
-    JobFaults(JobSimulation world) {
+    JobFaults(Simulation world, JobLedger ledger) {
         this.world = world;
+        this.ledger = ledger;
+        world.onEffect(this::countHit);
     }
 
-    void onHandOver(Consumer<SimulatedNode> action) {
-        handOver = action;
+    /** Makes each claim of the node reach {@link Phase#CLAIMED}. */
+    void watchClaims(SimulatedNode node) {
+        node.link.onApplied(commit -> {
+            if (commit.mutations().stream().anyMatch(mutation -> mutation.lease() instanceof LeaseRule.Set)) {
+                reach(Phase.CLAIMED, node);
+            }
+        });
     }
 
     /** Injects each fault in each phase equally often, in a random order. Faults overlap. Returns after the last one has struck. */
-    void inject(int count, Set<Fault> faults, Set<Phase> phases) {
+    void inject(int count, List<Fault> faults, Set<Phase> phases) {
         while (plan.size() < count) {
             faults.forEach(fault -> phases.forEach(phase -> plan.add(new Strike(fault, phase))));
         }
@@ -88,63 +84,17 @@ final class JobFaults {
         if (strike != null && strike.phase() == phase) {
             armed = null;
             uncounted.add(strike.fault());
-            strike(strike.fault(), node, armedMillis);
+            if (!(strike.fault() instanceof ClusterFault common && common.needsMessage())) {
+                countHit(strike.fault(), node);
+            }
+            strike.fault().strike(world, node, armedMillis);
         }
     }
 
     /** Counts the latest fault of this kind once, if it has an effect on a node while the store shows an attempt of that node. */
-    void countHit(Fault fault, SimulatedNode node) {
-        if (world.ledger.hasClaim(node.name) && !node.process.isDead() && uncounted.remove(fault)) {
+    private void countHit(Fault fault, SimulatedNode node) {
+        if (ledger.hasClaim(node.name) && !node.process.isDead() && uncounted.remove(fault)) {
             hits.merge(fault, 1, Integer::sum);
         }
-    }
-
-    private void strike(Fault fault, SimulatedNode node, long millis) {
-        switch (fault) {
-            case KILL -> hit(fault, node, () -> world.replace(node, millis, node.application));
-            case PAUSE -> hit(fault, node, () -> node.process.pause(millis + 1_000));
-            case STORE_RESTART -> restartStore(millis / 2);
-            case LOST_REPLIES, LOST_REQUESTS -> node.link.suffer(fault, millis);
-            case LAGGING_FEED -> world.nodes.forEach(each -> each.link.suffer(fault, millis));
-            case ROLLING_RESTART -> hit(fault, node, () -> restartAll(node));
-            case SKEW -> hit(fault, node, () -> skew(node));
-            case YEAR_AHEAD -> hit(fault, node, () -> jumpAhead(node, millis));
-            case HAND_OVER -> hit(fault, node, () -> handOver.accept(node));
-        }
-    }
-
-    private void hit(Fault fault, SimulatedNode node, Runnable effect) {
-        countHit(fault, node);
-        effect.run();
-    }
-
-    private void restartStore(long millis) {
-        world.storeRestarts++;
-        for (SimulatedNode node : world.nodes) {
-            node.link.suffer(Fault.STORE_RESTART, millis);
-            node.link.resubscribe(millis);
-        }
-    }
-
-    private void restartAll(SimulatedNode first) {
-        world.shutDown(first, 500, first.application);
-        long delay = 0;
-        for (SimulatedNode other : world.nodes) {
-            if (other != first) {
-                delay += 1_000;
-                world.after(delay, () -> world.shutDown(world.node(other.name), 500, other.application));
-            }
-        }
-    }
-
-    /** Sets the clock of the node 5 seconds apart from the others. */
-    private void skew(SimulatedNode node) {
-        world.nodes.forEach(each -> each.skewMillis = 0);
-        node.skewMillis = world.random.nextBoolean() ? 5_000 : -5_000;
-    }
-
-    private void jumpAhead(SimulatedNode node, long millis) {
-        node.skewMillis = YEAR_MILLIS;
-        world.after(millis, () -> world.node(node.name).skewMillis = 0);
     }
 }

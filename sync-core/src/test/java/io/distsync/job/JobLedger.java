@@ -3,14 +3,12 @@ package io.distsync.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.ChangeListener;
-import io.distsync.backend.FeedState;
-import io.distsync.backend.Page;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.job.StoredJobEntry.HistoryItem;
 import io.distsync.job.StoredJobEntry.Run;
-import io.distsync.time.TimeSource;
+import io.distsync.simulation.SimulatedNode;
+import io.distsync.simulation.Simulation;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,17 +20,17 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /** Checks the guarantees of jobs against the calls of their tasks and the commits in the store. */
-final class JobLedger implements ChangeListener {
+final class JobLedger {
 
+    private static final String TOPIC = "sync.jobs:default";
     private static final PayloadFormat<StoredJobEntry> FORMAT = Codec.json().format(StoredJobEntry.class);
 
     /** A node cannot detect a skew that is shorter than its read of the store's clock, which a pause can prolong. */
     private static final long MAX_EARLY_MILLIS = 5_000;
 
-    private final TimeSource time;
+    private final Simulation world;
     private final Map<Slot, Account> accounts = new HashMap<>();
     private final Map<String, Run> claims = new HashMap<>();
-    private final List<String> violations = new ArrayList<>();
     private int lateFinishes;
 
     /** The call of a task, at a time of the store's clock. */
@@ -79,8 +77,9 @@ final class JobLedger implements ChangeListener {
         }
     }
 
-    JobLedger(TimeSource time) {
-        this.time = time;
+    JobLedger(Simulation world) {
+        this.world = world;
+        world.store.journal(TOPIC).observe(this::onChange);
     }
 
     Account of(String job) {
@@ -99,17 +98,33 @@ final class JobLedger implements ChangeListener {
 
     void onStart(JobRun run, SimulatedNode node) {
         Account account = of(run);
-        Call call = new Call(run, node, time.epochMillis());
-        check(!account.hasFinished(call.due()), run, "starts a finished due time");
-        check(!account.rows.contains(call.due()), run, "starts a due time that has a row");
-        check(call.due() <= call.startMillis() + MAX_EARLY_MILLIS, run, "starts early");
+        Call call = new Call(run, node, world.now());
+        world.log.note(TOPIC, node.name, "starts attempt %d of '%s' for %s", run.attempt(), run.job(), run.due());
+        check(call.due() <= call.startMillis() + MAX_EARLY_MILLIS, "J5", run, "starts early");
+        checkUnlessDataIsLost(!account.hasFinished(call.due()), "J1", run, "starts a finished due time");
+        checkUnlessDataIsLost(!account.rows.contains(call.due()), "J1", run, "starts a due time that has a row");
         if (!account.calls.isEmpty()) {
-            // An invalid attempt stays invalid, so the previous attempt is the only one to check.
-            Call previous = account.calls.get(account.calls.size() - 1);
-            check(previous.node().process.isDead() || !previous.run().isValid(), run, "overlaps with a valid attempt");
-            check(run.token().compareTo(previous.run().token()) > 0, run, "has no larger token than its predecessor");
+            checkFollows(account.calls.get(account.calls.size() - 1), run);
         }
         account.calls.add(call);
+    }
+
+    /** An invalid attempt stays invalid, so the previous attempt is the only one to check. */
+    private void checkFollows(Call previous, JobRun run) {
+        if (!isFromLostHistory(previous.run()) && !isFromLostHistory(run)) {
+            boolean hasEnded =
+                    previous.node().process.isDead() || !previous.run().isValid();
+            check(hasEnded, "J7", run, "overlaps with a valid attempt");
+            check(
+                    run.token().compareTo(previous.run().token()) > 0,
+                    "J7",
+                    run,
+                    "has no larger token than the last one");
+        }
+    }
+
+    private boolean isFromLostHistory(JobRun run) {
+        return world.store.hasLostCommitsSince(run.token().version());
     }
 
     void onWorked(JobRun run) {
@@ -118,7 +133,7 @@ final class JobLedger implements ChangeListener {
 
     void onRow(JobRun run) {
         Account account = of(run);
-        check(!account.rows.contains(run.due().toEpochMilli()), run, "commits a second row");
+        checkUnlessDataIsLost(!account.rows.contains(run.due().toEpochMilli()), "J7", run, "commits a second row");
         account.rows.add(run.due().toEpochMilli());
         onWorked(run);
     }
@@ -136,19 +151,16 @@ final class JobLedger implements ChangeListener {
         return claims.values().stream().anyMatch(run -> node.equals(run.node()));
     }
 
-    @Override
-    public void onChanges(List<Change> changes) {
-        for (Change change : changes) {
-            if (change.isTombstone()) {
-                continue;
-            }
-            StoredJobEntry entry = Objects.requireNonNull(change.payload()).value(FORMAT);
-            if (entry.state() != null) {
-                Run run = entry.state().run();
-                claims.compute(change.key(), (key, former) -> run);
-            } else if (entry.record() != null) {
-                onRecord(of(Slot.ofHistoryKey(change.key())), entry.record());
-            }
+    private void onChange(Change change) {
+        if (change.isTombstone()) {
+            return;
+        }
+        StoredJobEntry entry = Objects.requireNonNull(change.payload()).value(FORMAT);
+        if (entry.state() != null) {
+            Run run = entry.state().run();
+            claims.compute(change.key(), (key, former) -> run);
+        } else if (entry.record() != null) {
+            onRecord(of(Slot.ofHistoryKey(change.key())), entry.record());
         }
     }
 
@@ -156,37 +168,20 @@ final class JobLedger implements ChangeListener {
         account.history.add(item);
         if (item.outcome() == JobOutcome.SUCCEEDED) {
             List<Long> attempt = List.of(item.due(), (long) item.attempt());
-            check(account.worked.contains(attempt), item, "succeeds without its work");
+            check(account.worked.contains(attempt), "J1", item, "succeeds without its work");
         }
         if (item.finished()) {
-            check(!account.hasFinished(item.due()), item, "finishes a finished due time");
+            checkUnlessDataIsLost(!account.hasFinished(item.due()), "J1", item, "finishes a finished due time");
             account.lastFinished = item.due();
         }
     }
 
-    private void check(boolean holds, Object subject, String problem) {
-        if (!holds) {
-            violation(subject + " " + problem);
-        }
+    /** After a loss, finished due times may run again (J11). */
+    private void checkUnlessDataIsLost(boolean holds, String guarantee, Object subject, String problem) {
+        check(holds || world.store.hasLostCommitsSince(Version.ABSENT), guarantee, subject, problem);
     }
 
-    /** Keeps the violation for later, because the jobs would treat an exception as the failure of a task. */
-    void violation(String text) {
-        violations.add("at " + time.instant() + ": " + text);
+    void check(boolean holds, String guarantee, Object subject, String problem) {
+        world.check(holds, TOPIC, "test", "%s: %s %s", guarantee, subject, problem);
     }
-
-    void assertNoViolation() {
-        assertThat(violations.stream().limit(5)).as("violations").isEmpty();
-    }
-
-    @Override
-    public void onSnapshot(Page page) {}
-
-    @Override
-    public void onReset(Version from, Version to) {
-        violation("the ledger has missed commits");
-    }
-
-    @Override
-    public void onState(FeedState state) {}
 }

@@ -1,19 +1,21 @@
 package io.distsync.job;
 
-import static io.distsync.job.JobFaults.YEAR_MILLIS;
-import static io.distsync.job.JobModelTest.EACH_SECOND;
-import static io.distsync.job.JobModelTest.PERSISTENT;
 import static io.distsync.job.JobOutcome.INTERRUPTED;
 import static io.distsync.job.JobOutcome.LOST;
 import static io.distsync.job.JobOutcome.MISSED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static io.distsync.job.JobOutcome.TIMED_OUT;
+import static io.distsync.job.JobWorkload.EACH_SECOND;
+import static io.distsync.job.JobWorkload.PERSISTENT;
+import static io.distsync.simulation.ClusterFault.YEAR_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.job.JobFaults.Fault;
 import io.distsync.job.JobFaults.Phase;
 import io.distsync.job.JobLedger.Account;
 import io.distsync.job.JobLedger.Call;
+import io.distsync.simulation.ClusterFault;
+import io.distsync.simulation.SimulatedNode;
+import io.distsync.simulation.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,17 +36,20 @@ class JobScenariosTest {
     /** The time for a few messages. */
     private static final long PROMPT_MILLIS = 30;
 
-    private final JobSimulation world = new JobSimulation(Long.getLong("sync.test.seed", 1));
+    private final Simulation world = new Simulation(Long.getLong("sync.test.seed", 1));
+    private final JobWorkload workload = new JobWorkload(world);
     private final long start = world.now();
-    private final Account job = world.ledger.of("job");
+    private final Account job = workload.ledger.of("job");
 
     @AfterEach
     void checkGuarantees() {
         world.close();
     }
 
-    private static Consumer<SimulatedNode> running(JobSchedule schedule, JobOptions options, long workMillis) {
-        return node -> node.jobs.schedule("job", schedule, options, node.working(workMillis));
+    private Consumer<SimulatedNode> running(JobSchedule schedule, JobOptions options, long workMillis) {
+        return node -> workload.on(node)
+                .jobs
+                .schedule("job", schedule, options, workload.on(node).working(workMillis));
     }
 
     /** Returns a calendar with the multiples of the period, counted from the start of the test. */
@@ -89,11 +94,11 @@ class JobScenariosTest {
     @Test
     void changedScheduleCatchesUpInPlaceOfClaimThatIsGivenUp() {
         SimulatedNode old = world.start("a", running(every(10), PERSISTENT, 50));
-        world.faults.arm(Fault.LOST_REPLIES, Phase.CLAIMED, 1_500);
+        workload.faults.arm(ClusterFault.LOST_REPLIES, Phase.CLAIMED, 1_500);
         world.run(10_100);
 
         world.start("b", running(every(7), PERSISTENT, 50));
-        var unused = old.jobs.stop();
+        var unused = workload.on(old).jobs.stop();
         world.run(5_500);
 
         assertThat(job.succeeded()).isEqualTo(atSeconds(7, 14));
@@ -103,12 +108,19 @@ class JobScenariosTest {
     @Test
     void rollingUpgradeToShardsStartsNoRunEarly() {
         SimulatedNode old = world.start("a", running(every(60), PERSISTENT, 50));
+        world.run(1_000);
         SimulatedShards shards = new SimulatedShards(world, 1);
         world.nodes.remove(old);
         SimulatedNode upgraded = world.start(
                 "b",
-                node -> node.jobs.scheduleForEachShard(
-                        "job", shards.groupOf(node), every(60), PERSISTENT, node.working(50)));
+                node -> workload.on(node)
+                        .jobs
+                        .scheduleForEachShard(
+                                "job",
+                                shards.groupOf(node),
+                                every(60),
+                                PERSISTENT,
+                                workload.on(node).working(50)));
         upgraded.skewMillis = -5_000;
 
         world.run(70_000);
@@ -116,7 +128,7 @@ class JobScenariosTest {
         world.run(60_000);
 
         assertThat(job.succeeded()).isEqualTo(atSeconds(60));
-        assertThat(world.ledger.of(new Slot("job", 1, 0)).succeeded()).isEqualTo(atSeconds(120));
+        assertThat(workload.ledger.of(new Slot("job", 1, 0)).succeeded()).isEqualTo(atSeconds(120));
     }
 
     @ParameterizedTest
@@ -142,13 +154,13 @@ class JobScenariosTest {
         });
         world.run(5_500);
         assertThat(job.calls).isEmpty();
-        assertThat(ahead.jobs.status().get(0).problem()).contains("ahead of");
+        assertThat(workload.on(ahead).jobs.status().get(0).problem()).contains("ahead of");
 
         ahead.skewMillis = 0;
         world.run(15_000);
 
         job.assertEachSecondSucceeded(start, world.now());
-        assertThat(ahead.jobs.status().get(0).problem()).isNull();
+        assertThat(workload.on(ahead).jobs.status().get(0).problem()).isNull();
     }
 
     /** Covers the first comparison, the registration, the claim, the task and the record, and the wait that follows. */
@@ -161,7 +173,12 @@ class JobScenariosTest {
     void jumpOfOneYearSilencesNoJob(long moment) {
         Consumer<SimulatedNode> application = node -> {
             running(EACH_SECOND, PERSISTENT, 10).accept(node);
-            node.jobs.schedule("delay", JobSchedule.fixedDelay(Duration.ofSeconds(1)), node.working(10));
+            workload.on(node)
+                    .jobs
+                    .schedule(
+                            "delay",
+                            JobSchedule.fixedDelay(Duration.ofSeconds(1)),
+                            workload.on(node).working(10));
         };
         SimulatedNode jumping = world.start("a", application);
         world.after(moment, () -> jumping.skewMillis = YEAR_MILLIS);
@@ -170,14 +187,14 @@ class JobScenariosTest {
         world.start("b", application);
         world.run(2_500);
 
-        Account delay = world.ledger.of("delay");
+        Account delay = workload.ledger.of("delay");
         assertThat(delay.calls).filteredOn(call -> call.node() != jumping).hasSizeBetween(2, 3);
         assertThat(job.succeeded()).isIn(atSeconds(1, 2, 3, 4), atSeconds(3, 4));
     }
 
     @Test
     void shutdownWaitsForShortRun() {
-        world.startThree(running(every(10), PERSISTENT, SimulatedNode.STOP_TIMEOUT.toMillis() / 2));
+        world.startThree(running(every(10), PERSISTENT, JobNode.STOP_TIMEOUT.toMillis() / 2));
         SimulatedNode first = awaitFirstCall();
 
         world.shutDown(first, 60_000, first.application);
@@ -219,8 +236,8 @@ class JobScenariosTest {
         JobOptions options = PERSISTENT.withTimeLimit(Duration.ofSeconds(1));
         world.start(
                 "a",
-                node -> node.jobs.schedule("job", every(60), options, run -> {
-                    world.ledger.onStart(run, node);
+                node -> workload.on(node).jobs.schedule("job", every(60), options, run -> {
+                    workload.ledger.onStart(run, node);
                     node.process.sleep(3_600_000);
                 }));
         awaitFirstCall();
@@ -238,19 +255,20 @@ class JobScenariosTest {
         JobOptions options = limitSeconds == 0 ? unlimited : unlimited.withTimeLimit(Duration.ofSeconds(limitSeconds));
         SimulatedNode hanging = world.start(
                 "a",
-                node -> node.jobs.schedule(
-                        "job", JobSchedule.fixedDelay(Duration.ofSeconds(delaySeconds)), options, run -> {
-                            world.ledger.onStart(run, node);
+                node -> workload.on(node)
+                        .jobs
+                        .schedule("job", JobSchedule.fixedDelay(Duration.ofSeconds(delaySeconds)), options, run -> {
+                            workload.ledger.onStart(run, node);
                             node.process.sleep(reportedAfterSeconds * 1_000 + 5_000);
-                            world.ledger.onWorked(run);
+                            workload.ledger.onWorked(run);
                         }));
 
         world.run(reportedAfterSeconds * 1_000 - 500);
-        assertThat(hanging.jobs.status().get(0).problem()).isNull();
+        assertThat(workload.on(hanging).jobs.status().get(0).problem()).isNull();
         world.run(1_000);
-        assertThat(hanging.jobs.status().get(0).problem()).startsWith("its task for");
+        assertThat(workload.on(hanging).jobs.status().get(0).problem()).startsWith("its task for");
         world.run(5_000);
-        assertThat(hanging.jobs.status().get(0).problem()).isNull();
+        assertThat(workload.on(hanging).jobs.status().get(0).problem()).isNull();
     }
 
     @Test
@@ -279,9 +297,9 @@ class JobScenariosTest {
 
         for (String turn : turns) {
             world.nodes.forEach(node -> {
-                var unused = node.jobs.stop();
+                var unused = workload.on(node).jobs.stop();
             });
-            world.node(turn).jobs.start();
+            workload.on(world.node(turn)).jobs.start();
             int before = job.history.size();
             world.runUntil(() -> job.history.size() > before, 60_000);
         }
@@ -296,8 +314,10 @@ class JobScenariosTest {
 
     @Test
     void killAfterCommitOfTransactionRepeatsNothing() {
-        world.startThree(node -> node.jobs.schedule("job", every(60), PERSISTENT, node.inserting()));
-        world.faults.arm(Fault.KILL, Phase.WORKED, 60_000);
+        world.startThree(node -> workload.on(node)
+                .jobs
+                .schedule("job", every(60), PERSISTENT, workload.on(node).inserting()));
+        workload.faults.arm(ClusterFault.KILL, Phase.WORKED, 60_000);
 
         world.run(90_000);
 
@@ -308,12 +328,14 @@ class JobScenariosTest {
 
     @Test
     void lateFinishRollsBack() {
-        world.startThree(node -> node.jobs.schedule("job", every(60), PERSISTENT, node.inserting()));
-        world.faults.arm(Fault.PAUSE, Phase.FINISHING, 10_000);
+        world.startThree(node -> workload.on(node)
+                .jobs
+                .schedule("job", every(60), PERSISTENT, workload.on(node).inserting()));
+        workload.faults.arm(ClusterFault.PAUSE, Phase.FINISHING, 10_000);
 
         world.run(90_000);
 
-        assertThat(world.ledger.lateFinishes()).isOne();
+        assertThat(workload.ledger.lateFinishes()).isOne();
         assertThat(job.rows).isEqualTo(atSeconds(60)).isEqualTo(job.succeeded());
     }
 
@@ -322,7 +344,7 @@ class JobScenariosTest {
         SimulatedNode node = world.start("a", running(EACH_SECOND, PERSISTENT, 10));
         node.link.hangClock(true);
         world.run(7_000);
-        assertThat(node.jobs.status().get(0).problem()).contains("cannot read the clock");
+        assertThat(workload.on(node).jobs.status().get(0).problem()).contains("cannot read the clock");
 
         node.link.hangClock(false);
         world.run(10_500);
@@ -346,7 +368,12 @@ class JobScenariosTest {
         SimulatedNode node = world.start(
                 "a",
                 started -> IntStream.range(0, 1_500)
-                        .forEach(index -> started.jobs.schedule("job" + index, every(86_400), started.working(10))));
+                        .forEach(index -> workload.on(started)
+                                .jobs
+                                .schedule(
+                                        "job" + index,
+                                        every(86_400),
+                                        workload.on(started).working(10))));
         world.run(60_000);
         int calls = node.link.calls();
 
@@ -355,13 +382,15 @@ class JobScenariosTest {
         assertThat(world.warnings).isEmpty();
         assertThat(calls).isGreaterThan(1_500);
         assertThat(node.link.calls()).isEqualTo(calls);
-        assertThat(world.time.pendingTasks()).isLessThan(5);
+        assertThat(node.process.pendingTimers()).isLessThan(5);
     }
 
     @Test
     void runCostsTwoCommitsAndAtMostOneConflictOnEachOtherNode() {
         world.startThree(node -> IntStream.range(0, 100)
-                .forEach(index -> node.jobs.schedule("job" + index, every(30), node.working(10))));
+                .forEach(index -> workload.on(node)
+                        .jobs
+                        .schedule("job" + index, every(30), workload.on(node).working(10))));
         world.run(29_000);
         int before = calls();
 
@@ -369,7 +398,7 @@ class JobScenariosTest {
 
         assertThat(calls() - before).isBetween(200, 400);
         assertThat(IntStream.range(0, 100))
-                .allMatch(index -> world.ledger.of("job" + index).succeeded().equals(atSeconds(30)));
+                .allMatch(index -> workload.ledger.of("job" + index).succeeded().equals(atSeconds(30)));
     }
 
     private int calls() {
@@ -379,14 +408,16 @@ class JobScenariosTest {
     @Test
     void frozenTransactionDelaysNoOtherJob() {
         world.startThree(node -> {
-            node.jobs.schedule("frozen", every(10), PERSISTENT, node.inserting());
+            workload.on(node)
+                    .jobs
+                    .schedule("frozen", every(10), PERSISTENT, workload.on(node).inserting());
             running(EACH_SECOND, PERSISTENT, 10).accept(node);
         });
-        world.faults.arm(Fault.PAUSE, Phase.FINISHED, 120_000);
+        workload.faults.arm(ClusterFault.PAUSE, Phase.FINISHED, 120_000);
 
         world.run(150_500);
 
-        assertThat(world.ledger.of("frozen").rows).hasSizeGreaterThan(13).doesNotHaveDuplicates();
+        assertThat(workload.ledger.of("frozen").rows).hasSizeGreaterThan(13).doesNotHaveDuplicates();
         assertThat(job.calls).hasSize(150).allMatch(call -> call.startMillis() - call.due() < 100);
     }
 
@@ -394,11 +425,14 @@ class JobScenariosTest {
     void seedDeterminesHistory() {
         List<Object> histories = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            try (JobSimulation other = new JobSimulation(7)) {
-                other.startThree(node -> node.jobs.schedule("job", EACH_SECOND, PERSISTENT, node.erratic()));
-                other.faults.arm(Fault.KILL, Phase.WORKING, 1_000);
+            try (Simulation other = new Simulation(7)) {
+                JobWorkload jobs = new JobWorkload(other);
+                other.startThree(node -> jobs.on(node)
+                        .jobs
+                        .schedule("job", EACH_SECOND, PERSISTENT, jobs.on(node).erratic()));
+                jobs.faults.arm(ClusterFault.KILL, Phase.WORKING, 1_000);
                 other.run(20_000);
-                histories.add(other.ledger.of("job").history);
+                histories.add(jobs.ledger.of("job").history);
             }
         }
         assertThat(histories.get(0)).isEqualTo(histories.get(1));

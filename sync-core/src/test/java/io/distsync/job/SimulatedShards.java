@@ -4,6 +4,8 @@ import io.distsync.CommitBuilder;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
+import io.distsync.simulation.SimulatedNode;
+import io.distsync.simulation.Simulation;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +18,11 @@ final class SimulatedShards {
     private static final int INTERVAL_MILLIS = 100;
     private static final int STOP_TIMEOUT_MILLIS = 1_000;
 
-    private final JobSimulation world;
+    private final Simulation world;
     private final int count;
     private final Map<Integer, Ownership> owners = new TreeMap<>();
 
-    SimulatedShards(JobSimulation world, int count) {
+    SimulatedShards(Simulation world, int count) {
         this.world = world;
         this.count = count;
         world.after(0, this::rebalance);

@@ -1,0 +1,122 @@
+package io.distsync.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.election.ElectionWorkload;
+import io.distsync.job.JobWorkload;
+import io.distsync.lock.LockWorkload;
+import io.distsync.simulation.SimulationLog.Line;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs all workloads together: under random faults, then on a healthy store that a new node joins, and then without traffic. The
+ * properties {@code sync.test.seed} and {@code sync.test.simulation.seeds} set the first seed and the number of seeds.
+ */
+class ClusterSimulationTest {
+
+    private static final long FAULTY_MILLIS = 30_000;
+    private static final long MAX_FAULT_MILLIS = 6_000;
+
+    /** Covers a request that arrives late, and the lease that it creates. */
+    private static final long RECOVERY_MILLIS = SimulatedLink.LATE_REQUEST_MILLIS + 5_000;
+
+    private static final long HEALTHY_MILLIS = 8_000;
+
+    /** Covers the expiry of all entries, and the slowest listener with a full buffer. */
+    private static final long REST_MILLIS = 300_000;
+
+    static LongStream seeds() {
+        long first = Long.getLong("sync.test.seed", 1);
+        return LongStream.range(first, first + Long.getLong("sync.test.simulation.seeds", 8));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void clusterKeepsItsGuarantees(long seed) {
+        simulate(seed);
+    }
+
+    @Test
+    void seedDeterminesHistory() {
+        long seed = seeds().findFirst().orElseThrow();
+
+        List<Line> first = simulate(seed).lines();
+        List<Line> second = simulate(seed).lines();
+
+        assertThat(first).hasSizeGreaterThan(1_000);
+        for (int i = 0; i < Math.min(first.size(), second.size()); i++) {
+            assertThat(second.get(i)).isEqualTo(first.get(i));
+        }
+        assertThat(second.size()).isEqualTo(first.size());
+    }
+
+    static SimulationLog simulate(long seed) {
+        try (Simulation world = new Simulation(seed, Sizes::draw)) {
+            List<Workload> workloads = List.of(
+                    new StateWorkload(world),
+                    new MapWorkload(world),
+                    new LockWorkload(world),
+                    new ElectionWorkload(world),
+                    new JobWorkload(world));
+            Consumer<SimulatedNode> application = node -> workloads.forEach(workload -> workload.start(node));
+            for (int i = 0; i < world.sizes.nodes(); i++) {
+                world.start(String.valueOf((char) ('a' + i)), application);
+            }
+
+            injectFaults(world);
+            world.run(MAX_FAULT_MILLIS + RECOVERY_MILLIS);
+
+            world.log.note("", "test", "expects progress");
+            workloads.forEach(Workload::expectProgress);
+            world.start("new", application);
+            world.run(HEALTHY_MILLIS);
+
+            world.log.note("", "test", "stops the traffic");
+            workloads.forEach(Workload::checkProgressAndStop);
+            world.run(REST_MILLIS);
+
+            checkNothingIsRead(world);
+            workloads.forEach(Workload::checkAtRest);
+            return world.log;
+        }
+    }
+
+    /** A run omits each kind of fault at random, because a frequent fault can hide the effects of another one. */
+    private static void injectFaults(Simulation world) {
+        List<ClusterFault> faults = new ArrayList<>();
+        for (ClusterFault fault : ClusterFault.values()) {
+            if (fault == ClusterFault.LOST_COMMITS ? world.sizes.losesCommits() : world.random.nextInt(3) > 0) {
+                faults.add(fault);
+            }
+        }
+        long end = world.now() + FAULTY_MILLIS;
+        long maxPauseMillis = world.between(1_000, 5_000);
+        while (world.now() < end && !faults.isEmpty()) {
+            world.run(world.between(0, maxPauseMillis));
+            ClusterFault fault = faults.get(world.random.nextInt(faults.size()));
+            fault.strike(world, world.anyNode(), world.between(100, MAX_FAULT_MILLIS));
+        }
+    }
+
+    private static void checkNothingIsRead(Simulation world) {
+        for (SimulatedNode node : world.nodes) {
+            for (SimulatedFeed feed : node.link.feeds()) {
+                int reads = feed.counts().reads();
+                world.after(
+                        RECOVERY_MILLIS,
+                        () -> world.check(
+                                feed.counts().reads() == reads,
+                                feed.topic,
+                                node.name,
+                                "a subscription reads although nothing has changed"));
+            }
+        }
+        world.run(RECOVERY_MILLIS);
+    }
+}

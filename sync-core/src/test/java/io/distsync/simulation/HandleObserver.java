@@ -1,0 +1,116 @@
+package io.distsync.simulation;
+
+import io.distsync.Delivery;
+import io.distsync.DistributedSync;
+import io.distsync.SyncListenerCallbacks;
+import io.distsync.Versioned;
+import io.distsync.backend.Change;
+import io.distsync.version.Version;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A handle on the state or on one entry, with a listener of every change and a listener of the latest state. */
+final class HandleObserver extends Observer implements SyncListenerCallbacks<Value> {
+
+    private final String key;
+    private @Nullable DistributedSync<Value> handle;
+    private Version headAtRegistration = Version.ABSENT;
+    private @Nullable Versioned<Value> delivered;
+    private @Nullable Versioned<Value> latest;
+
+    HandleObserver(
+            Simulation world,
+            SimulatedNode node,
+            String topic,
+            WriteLedger ledger,
+            String key,
+            CompletableFuture<DistributedSync<Value>> opening) {
+        super(world, node, topic, ledger, key.isEmpty() ? "handle" : "handle of '" + key + "'");
+        this.key = key;
+        var unused = opening.thenAccept(this::listen);
+    }
+
+    private void listen(DistributedSync<Value> opened) {
+        handle = opened;
+        headAtRegistration = journal.head();
+        opened.onChange(Delivery.EVERY, this);
+        opened.onChange(Delivery.LATEST, state -> latest = state);
+        onOpened(opened);
+    }
+
+    @Override
+    public void onChange(Versioned<Value> state) {
+        onCall(() -> {
+            note("receives %s", state.version());
+            ledger.checkIsStored(node, key, state);
+            Change change = stored(key, state.version());
+            check(change != null && change.isTombstone() != state.present(), "F24", "receives a foreign change");
+            if (change != null && (delivered != null || state.version().isNewerThan(headAtRegistration))) {
+                check(
+                        change.previous().equals(versionOf(delivered)),
+                        "F1",
+                        "has missed or repeated a change: %s follows %s, not %s",
+                        state.version(),
+                        change.previous(),
+                        versionOf(delivered));
+            }
+            delivered = state;
+        });
+    }
+
+    @Override
+    public void onReset(Version from, Version to, Versioned<Value> current) {
+        onCall(() -> {
+            note("is reset from %s to %s", from, current.version());
+            ledger.checkIsStored(node, key, current);
+            if (key.isEmpty()) {
+                checkResetIsNeeded(from, Math.min(world.sizes.listenerBuffer(), world.sizes.retention()));
+            }
+            delivered = current;
+        });
+    }
+
+    @Override
+    public void onError(Throwable error) {
+        check(node.process.isDead(), "F12", "receives %s", error);
+    }
+
+    @Override
+    void checkShowsOwnWrite(String writtenKey, Version written) {
+        if (handle != null && writtenKey.equals(key)) {
+            ledger.checkShowsOwnWrite(node, key, written, handle.versioned());
+        }
+    }
+
+    @Override
+    void checkHasReached(Version head) {
+        check(handle != null && handle.status().isCurrent(), "F17", "is not current on a healthy store");
+        if (handle != null) {
+            Version stored = journal.entriesAt(head).getOrDefault(key, Version.ABSENT);
+            ledger.checkShowsOwnWrite(node, key, stored, handle.versioned());
+        }
+    }
+
+    @Override
+    void checkAtRest() {
+        checkHasReached(journal.head());
+        Version stored = journal.entriesAt(journal.head()).getOrDefault(key, Version.ABSENT);
+        checkEquals("view", handle == null ? null : handle.versioned(), stored);
+        checkEquals("listener of every change", delivered, stored);
+        checkEquals("listener of the latest state", latest, stored);
+    }
+
+    private void checkEquals(String part, @Nullable Versioned<Value> state, Version stored) {
+        check(
+                versionOf(state).equals(stored),
+                "F5",
+                "has a %s that ends at %s, not %s",
+                part,
+                versionOf(state),
+                stored);
+    }
+
+    private static Version versionOf(@Nullable Versioned<Value> state) {
+        return state != null && state.present() ? state.version() : Version.ABSENT;
+    }
+}

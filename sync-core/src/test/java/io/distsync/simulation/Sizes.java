@@ -1,0 +1,56 @@
+package io.distsync.simulation;
+
+import io.distsync.version.Limits;
+import java.util.random.RandomGenerator;
+
+/**
+ * The dimensions of one simulation. Buffers and logs are far smaller than the traffic, and the load of the map can outlast both.
+ *
+ * @param nodes the number of nodes at the start
+ * @param latencyMillis the longest time of a message in one direction
+ * @param listenerBuffer the number of changes by which a listener may lag
+ * @param retention the number of changes in a log
+ * @param entries the number of keys of the map
+ * @param pageSize the number of entries or changes that one read of a subscription returns
+ * @param pageMillis the time that the store needs for one page of a load
+ * @param paddingBytes the size of a value that the traffic puts into the map
+ * @param writePauseMillis the mean time between two writes of a node to the map
+ * @param slowCallMillis the mean time of a slow listener for one call
+ * @param losesCommits whether the store can lose its last commits, which suspends many guarantees
+ */
+public record Sizes(
+        int nodes,
+        int latencyMillis,
+        int listenerBuffer,
+        int retention,
+        int entries,
+        int pageSize,
+        int pageMillis,
+        int paddingBytes,
+        int writePauseMillis,
+        int slowCallMillis,
+        boolean losesCommits) {
+
+    /** The sizes for a test of one situation: a nearby store, and the default buffer and pages. */
+    public static final Sizes ORDINARY = new Sizes(3, 4, 1_024, Limits.MAX_MUTATIONS, 0, 256, 0, 0, 0, 0, false);
+
+    static Sizes draw(RandomGenerator random) {
+        int entries = oneOf(random, 20, 200, 800);
+        return new Sizes(
+                random.nextInt(2, 5),
+                oneOf(random, 2, 5, 20),
+                oneOf(random, 8, 64, 1_024),
+                oneOf(random, Limits.MAX_MUTATIONS, Limits.MAX_MUTATIONS, 4_096),
+                entries,
+                Math.max(10, entries / oneOf(random, 1, 10, 20)),
+                oneOf(random, 0, 30, 150),
+                random.nextInt(16) == 0 ? 16_384 : 0,
+                oneOf(random, 30, 100, 300),
+                oneOf(random, 1, 10, 100),
+                random.nextInt(3) == 0);
+    }
+
+    private static int oneOf(RandomGenerator random, int... values) {
+        return values[random.nextInt(values.length)];
+    }
+}
