@@ -255,9 +255,9 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
-    /** Repeats the command for up to a minute until the reply contains the text. */
+    /** Repeats the command within the bound until the reply contains the text. */
     public void await(String wanted, String... command) {
-        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        long end = System.nanoTime() + BOUND.toNanos();
         String reply = "";
         while (System.nanoTime() - end < 0) {
             try {
