@@ -99,8 +99,12 @@
     <test.jdk.args/>
     <test.module.args/>
     <!-- The tiers of the build: tags of JUnit, set by the annotations in io.distsync.testsupport.tier. -->
-    <test.without-servers>!server &amp; !full</test.without-servers>
-    <test.with-servers>server &amp; !full</test.with-servers>
+    <test.costly>(server | slow)</test.costly>
+    <test.surefire-tags>!${test.costly} &amp; !full</test.surefire-tags>
+    <test.failsafe-tags>${test.costly} &amp; !full &amp; essential</test.failsafe-tags>
+    <test.failsafe-reports>${project.build.directory}/failsafe-reports</test.failsafe-reports>
+    <!-- The modules that have tests in every tier pass this value to failIfNoTests. -->
+    <test.required>true</test.required>
     <test.servers-allowed>false</test.servers-allowed>
     <test.forks>2</test.forks>
     <!-- More JVMs than processors, because tests with servers often wait. -->
@@ -370,7 +374,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm.args} ${test.jdk.args} ${test.module.args}</argLine>
-            <groups>${test.without-servers}</groups>
+            <groups>${test.surefire-tags}</groups>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork-timeout-seconds}</forkedProcessTimeoutInSeconds>
             <properties>
@@ -378,6 +382,7 @@
             </properties>
             <systemPropertyVariables>
               <sync.test.servers>${test.servers-allowed}</sync.test.servers>
+              <sync.test.logs>${project.build.directory}/surefire-reports</sync.test.logs>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -386,13 +391,18 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm.args} ${test.jdk.args} ${test.module.args}</argLine>
-            <groups>${test.with-servers}</groups>
+            <groups>${test.failsafe-tags}</groups>
+            <reportsDirectory>${test.failsafe-reports}</reportsDirectory>
+            <summaryFile>${test.failsafe-reports}/failsafe-summary.xml</summaryFile>
             <forkCount>${test.server-forks}</forkCount>
             <skipTests>${skipTests}</skipTests>
             <forkedProcessTimeoutInSeconds>${test.fork-timeout-seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>${test.junit.parameters}</configurationParameters>
             </properties>
+            <systemPropertyVariables>
+              <sync.test.logs>${test.failsafe-reports}</sync.test.logs>
+            </systemPropertyVariables>
             <!-- Tags select the tests, not class names. -->
             <includes>
               <include>**/*Test.java</include>
@@ -786,10 +796,35 @@
       </properties>
     </profile>
     <profile>
+      <!-- Runs the tests of `mvn verify` and those that it leaves to CI. -->
+      <id>ci</id>
+      <properties>
+        <test.failsafe-tags>${test.costly} &amp; !full</test.failsafe-tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs only the tests that `mvn verify` leaves to CI, and keeps the reports of `mvn verify`. -->
+      <id>ci-only</id>
+      <properties>
+        <test.failsafe-tags>${test.costly} &amp; !full &amp; !essential</test.failsafe-tags>
+        <test.failsafe-reports>${project.build.directory}/ci-reports</test.failsafe-reports>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs every test. -->
       <id>full</id>
       <properties>
-        <test.with-servers>server | full</test.with-servers>
+        <test.failsafe-tags>${test.costly} | full</test.failsafe-tags>
         <!-- The fault tests start up to ten JVMs each. -->
         <test.server-forks>2</test.server-forks>
         <test.timeout>30m</test.timeout>
@@ -805,7 +840,8 @@
         </property>
       </activation>
       <properties>
-        <test.without-servers/>
+        <test.surefire-tags/>
+        <test.required>false</test.required>
         <test.servers-allowed>true</test.servers-allowed>
         <skipITs>true</skipITs>
         <test.timeout>30m</test.timeout>

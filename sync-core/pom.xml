@@ -14,6 +14,7 @@
   <description>The synchronisation service, its recipes, the backend SPI and the backends.</description>
 
   <properties>
+    <failIfNoTests>${test.required}</failIfNoTests>
     <lincheck.skip>false</lincheck.skip>
     <lincheck.tests>!full</lincheck.tests>
     <!-- Many tests here wait for timers. -->

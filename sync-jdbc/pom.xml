@@ -14,6 +14,7 @@
   <description>A backend that keeps its topics in the application's PostgreSQL database.</description>
 
   <properties>
+    <failIfNoTests>${test.required}</failIfNoTests>
     <!-- The conformance classes run for minutes. In this order, they start early. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>

@@ -13,6 +13,13 @@
   <name>sync-raft</name>
   <description>A backend that replicates state among the application's own nodes with Apache Ratis.</description>
 
+  <properties>
+    <!-- The conformance classes of three members run for minutes. In this order, they start first. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+    <!-- Each JVM runs several members, which keep the processors busy. -->
+    <test.server-forks>2</test.server-forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distsync</groupId>

@@ -13,6 +13,10 @@
   <name>sync-spring-boot-starter</name>
   <description>Spring Boot auto-configuration of the synchronisation service.</description>
 
+  <properties>
+    <failIfNoTests>${test.required}</failIfNoTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distsync</groupId>

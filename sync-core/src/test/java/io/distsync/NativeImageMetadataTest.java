@@ -13,6 +13,7 @@ import io.distsync.ArchitectureTest.WithoutTestSupport;
 import io.distsync.internal.node.StoredNode;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -30,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Checks that the native-image metadata covers the reflection and the resources that the code uses. */
+@SlowTest
 class NativeImageMetadataTest {
 
     private static final String METADATA = "sync-core/src/main/resources/META-INF/native-image";

@@ -8,6 +8,7 @@ import io.distsync.config.ConfigDocument;
 import io.distsync.config.SyncConfig;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Shards.class,
     SyncTestKit.Jobs.class
 })
+@SlowTest
 class ScriptedConformanceTest extends SyncTestKit {
 
     @Override

@@ -11,11 +11,13 @@ import io.distsync.TopicOwner;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The cases of the kind {@code topics} that need local mode or the sources. The test kit has the others. */
+@SlowTest
 class TopicInventoryTest {
 
     record Unstorable(Thread thread) {}

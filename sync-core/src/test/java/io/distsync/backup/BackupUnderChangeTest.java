@@ -18,6 +18,7 @@ import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Changes a topic between the requests of a backup. */
+@SlowTest
 class BackupUnderChangeTest extends BackupTestBase {
 
     private static final String TOPIC = "busy";

@@ -16,6 +16,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class RestoreTest extends BackupTestBase {
 
     /** Ends a restore without giving it a chance to react. */

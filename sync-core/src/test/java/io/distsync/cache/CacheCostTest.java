@@ -14,6 +14,7 @@ import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.CacheLookup.Miss;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the cost of idle caches and of waiting callers, and that the savings admit no stale value. */
 @Timeout(120)
+@SlowTest
 class CacheCostTest {
 
     private static final int CACHES = 2_000;

@@ -16,6 +16,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checks the values of caches that use a codec or a format of the application. */
+@SlowTest
 class CheckedFormatTest {
 
     record Named(String name) {}

@@ -20,6 +20,7 @@ import io.distsync.event.internal.format.TrimmedStream;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Compares random histories with a list of amounts for each stream. A load returns the state of that list, or fails
  * because the stream was trimmed. A trim that does not accept a loss keeps every aggregate loadable.
  */
+@SlowTest
 class AggregateModelTest {
 
     private static final List<String> STREAMS = List.of("a", "b", "c", "d");

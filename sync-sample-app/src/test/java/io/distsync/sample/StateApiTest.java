@@ -5,6 +5,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.sample.Api.Response;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=tester")
 @ServerTest
+@EssentialTest
 class StateApiTest {
 
     @LocalServerPort

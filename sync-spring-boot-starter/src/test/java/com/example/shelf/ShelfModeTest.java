@@ -24,6 +24,7 @@ import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.SlowTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -60,6 +61,7 @@ import org.springframework.core.io.DefaultResourceLoader;
 
 /** Tests a mode that another module adds with its {@code spring.factories} and the public API alone. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class ShelfModeTest {
 
     private static final String MODE = "--sync.mode=book-shelf";

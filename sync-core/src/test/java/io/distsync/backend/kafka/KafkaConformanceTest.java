@@ -8,6 +8,7 @@ import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
@@ -29,6 +30,10 @@ class KafkaConformanceTest extends SyncTestKit {
     protected BackendFixture backendFixture() {
         return STORE.get().fixture();
     }
+
+    @Nested
+    @EssentialTest
+    class Service extends SyncTestKit.Service {}
 
     @Nested
     @FullBuildTest

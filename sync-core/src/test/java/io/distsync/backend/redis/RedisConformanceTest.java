@@ -6,6 +6,7 @@ import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import java.util.List;
@@ -26,6 +27,10 @@ class RedisConformanceTest extends SyncTestKit {
     protected BackendFixture backendFixture() {
         return STORE.get().fixture();
     }
+
+    @Nested
+    @EssentialTest
+    class Service extends SyncTestKit.Service {}
 
     @Nested
     class Caches extends SyncTestKit.Caches {

@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Checks the rule of {@link RecipeRuntime} on each {@code close()} method that ends a listener of a recipe. */
 @Timeout(60)
+@SlowTest
 class ClosingRuleTest {
 
     private static final Duration LONG_GRACE = Duration.ofHours(1);

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The short fault run on PostgreSQL that every build performs. */
+/** The short fault run on PostgreSQL that CI performs for each change. */
 @ServerTest
 class PostgresCombinedFaultsTest extends PostgresFaultTestBase {
 

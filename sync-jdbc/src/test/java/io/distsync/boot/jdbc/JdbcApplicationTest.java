@@ -33,6 +33,7 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -70,6 +71,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** Runs two nodes of an application that uses every feature, with only the data source and the mode as settings of the store. */
 @ServerTest
+@EssentialTest
 class JdbcApplicationTest {
 
     private static final AtomicInteger PRICE = new AtomicInteger(1);

@@ -2,11 +2,11 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
-import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@FullBuildTest
+@ServerTest
 class ThreeMembersBackendConformanceTest extends SyncBackendConformance {
 
     @Order(0) // a replaced cluster must start before the suite records the running threads

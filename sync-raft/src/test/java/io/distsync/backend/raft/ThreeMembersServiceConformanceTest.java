@@ -3,12 +3,12 @@ package io.distsync.backend.raft;
 import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
-import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the test kit on three members. {@link ThreeMembersBackendConformanceTest} runs the suite that needs a manual clock. */
-@FullBuildTest
+@ServerTest
 @WithoutSuites(SyncTestKit.Backend.class)
 class ThreeMembersServiceConformanceTest extends SyncTestKit {
 

@@ -17,6 +17,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -29,6 +30,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
 /** Tests that an application can mock the starter's beans. */
+@SlowTest
 class MockedBeansTest {
 
     @Nested

@@ -354,6 +354,7 @@ public final class PostgresServer implements AutoCloseable {
 
         private final Map<String, String> settings = new LinkedHashMap<>();
         private @Nullable PostgresVersion version;
+        private boolean bundled;
         private boolean smallDisk;
 
         private Builder() {
@@ -370,6 +371,12 @@ public final class PostgresServer implements AutoCloseable {
         /** Runs the given version instead of any supported version. */
         public Builder version(PostgresVersion version) {
             this.version = version;
+            return this;
+        }
+
+        /** Runs the newest bundled version, even if a PostgreSQL is installed. */
+        public Builder bundled() {
+            bundled = true;
             return this;
         }
 
@@ -393,7 +400,9 @@ public final class PostgresServer implements AutoCloseable {
         /** Starts the server and waits until it accepts connections. */
         public PostgresServer start() {
             ServerAccess.require("PostgreSQL");
-            PostgresBinaries binaries = PostgresBinaries.find(version);
+            PostgresBinaries binaries = bundled
+                    ? PostgresBinaries.find("bundled", major -> true, PostgresVersion.NEWEST)
+                    : PostgresBinaries.find(version);
             return new PostgresServer(binaries, settings).initialize(server -> {
                 if (smallDisk) {
                     server.disk = new SmallDisk(server.process.directory().resolve("disk"));

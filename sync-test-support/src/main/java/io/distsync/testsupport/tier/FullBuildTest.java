@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A test that is too slow for every build. Only {@code mvn verify -Pfull} runs it.
+ * A test that is too slow for the CI build of each change. Only {@code mvn verify -Pfull} runs it.
  *
  * <p>Subclasses inherit the annotation.
  */

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A test that starts a server, a browser, another JVM, or an application with a class path of its own. {@code mvn verify} runs it,
- * {@code mvn test} does not.
+ * A test that starts a server, a browser, another JVM, or an application with a class path of its own. CI runs it.
+ * {@code mvn verify} runs it only if it is also an {@link EssentialTest}.
  *
  * <p>Subclasses inherit the annotation. Without it, {@link ServerAccess} refuses the server during {@code mvn test}.
  */

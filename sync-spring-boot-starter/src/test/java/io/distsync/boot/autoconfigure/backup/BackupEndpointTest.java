@@ -16,6 +16,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -52,6 +53,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the endpoint {@code syncbackup} on a real web server. */
+@SlowTest
 class BackupEndpointTest {
 
     private static final String OPEN = "--management.endpoint.syncbackup.access=unrestricted";

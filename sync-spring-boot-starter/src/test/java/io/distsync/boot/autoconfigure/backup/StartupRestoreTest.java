@@ -23,6 +23,7 @@ import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.boot.internal.restore.StartupRestore;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -62,6 +63,7 @@ import org.springframework.core.env.Environment;
 
 /** Tests {@code sync.restore.*}, and the start on a store with an unfinished restore. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class StartupRestoreTest {
 
     @TempDir

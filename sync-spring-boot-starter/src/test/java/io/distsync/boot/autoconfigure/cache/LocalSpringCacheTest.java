@@ -1,7 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 
+@SlowTest
 class LocalSpringCacheTest extends SpringCacheConformance {
 
     @Override

@@ -13,6 +13,7 @@ import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.SlowTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -49,6 +50,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
+@SlowTest
 class SyncCacheAutoConfigurationTest {
 
     private final ApplicationContextRunner bare = new ApplicationContextRunner()

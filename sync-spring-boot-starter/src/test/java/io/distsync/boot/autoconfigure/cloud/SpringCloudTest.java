@@ -19,6 +19,7 @@ import io.distsync.registry.InstanceStatus;
 import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 
 /** Tests the registry through Spring Cloud's interfaces. A second node registers the instances. */
+@SlowTest
 class SpringCloudTest {
 
     private final LocalSyncBackend store = LocalSyncBackend.create();

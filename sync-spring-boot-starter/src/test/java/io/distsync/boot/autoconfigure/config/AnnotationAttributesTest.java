@@ -21,6 +21,7 @@ import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Gives each textual attribute of each annotation a placeholder, and changes it. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class AnnotationAttributesTest extends ConfigApplications {
 
     /** These annotations do not resolve placeholders. */

@@ -9,6 +9,7 @@ import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URL;
@@ -43,6 +44,7 @@ import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.util.ClassUtils;
 
 /** Compares {@code LiveProperties} with the bean of a context that has the same values and no import. */
+@SlowTest
 public class BootEquivalenceTest extends ConfigApplications {
 
     /** A type that only the application's converter can create. */

@@ -7,6 +7,7 @@ import io.distsync.boot.LiveProperties;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.SlowTest;
 import jakarta.annotation.PostConstruct;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.AssertTrue;
@@ -30,6 +31,7 @@ import org.springframework.validation.annotation.Validated;
 
 /** A candidate is validated as completely as possible, and never reaches the running application. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class CandidateIsolationTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -8,6 +8,7 @@ import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
+import io.distsync.testsupport.tier.SlowTest;
 import jakarta.annotation.PostConstruct;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotNull;
@@ -44,6 +45,7 @@ import org.springframework.validation.annotation.Validated;
 
 /** Covers the beans that the container builds: those of {@code @Bean} methods, with injection, or with callbacks. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class ContainerBeansTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -10,6 +10,7 @@ import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Applies sequences of changes to a document and to plain lists and maps. */
+@SlowTest
 class DocumentEditsModelTest extends ConfigApplications {
 
     @Test

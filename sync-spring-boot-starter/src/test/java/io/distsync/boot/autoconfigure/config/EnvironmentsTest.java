@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 
 /** Covers the ways in which Spring Boot creates, converts and merges an environment. */
+@SlowTest
 class EnvironmentsTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

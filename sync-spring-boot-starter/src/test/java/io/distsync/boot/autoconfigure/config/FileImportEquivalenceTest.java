@@ -7,6 +7,7 @@ import io.distsync.boot.autoconfigure.config.Shops.Shop;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /** Compares imported files with Spring Boot's own loaders. */
+@SlowTest
 class FileImportEquivalenceTest extends ConfigApplications {
 
     private static final List<String> DISTINCT_KEYS =

@@ -15,6 +15,7 @@ import io.distsync.boot.test.SyncTestStore;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.validation.constraints.Max;
@@ -47,6 +48,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.validation.annotation.Validated;
 
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class LivePropertiesTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

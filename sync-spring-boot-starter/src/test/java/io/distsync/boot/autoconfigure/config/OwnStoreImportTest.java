@@ -9,6 +9,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import org.springframework.context.support.StaticMessageSource;
 
 /** Tests the import in applications that define their own backend or service. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class OwnStoreImportTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class PlaceholderLimitsTest extends ConfigApplications {
 
     private App app;

@@ -20,6 +20,7 @@ import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.election.RevocationReason;
 import io.distsync.lease.FencingToken;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,7 @@ import reactor.core.publisher.Mono;
  * Tests {@link LeaderOnly} with several applications on one store. The class is long because it contains the annotated
  * beans for its cases.
  */
+@SlowTest
 class LeaderOnlyTest {
 
     private final ControllableBackend store = new ControllableBackend();

@@ -10,6 +10,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ReflectionUtils;
 
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class EndpointAccessTest {
 
     /** These endpoints were released with Spring Boot's rules for access. Do not extend the list. */

@@ -8,6 +8,7 @@ import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.WholeApplication;
 import io.distsync.testsupport.net.RawHttp;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests that the endpoint handles unusual and malformed requests without exposing values. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SlowTest
 class SyncEndpointInputTest {
 
     private static final String SECRET = "s3cr3t";

@@ -9,6 +9,7 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -21,6 +22,7 @@ import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 
+@SlowTest
 class InvalidJobTest {
 
     @AutoClose

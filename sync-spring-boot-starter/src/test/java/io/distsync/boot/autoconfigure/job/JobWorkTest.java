@@ -19,6 +19,7 @@ import io.distsync.job.JobRecord;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import org.springframework.util.CustomizableThreadCreator;
 import reactor.core.publisher.Mono;
 
 /** Work that continues on other threads, or does not end. */
+@SlowTest
 class JobWorkTest {
 
     @AutoClose

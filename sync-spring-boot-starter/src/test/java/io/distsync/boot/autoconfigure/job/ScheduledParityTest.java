@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.job.JobRecord;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -51,6 +52,7 @@ import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
 /** Compiles the same generated beans with {@code @Scheduled} and with {@code @SyncJob}, and compares what they experience. */
+@SlowTest
 public class ScheduledParityTest {
 
     private static final int BEANS = Integer.getInteger("sync.test.size", 48);

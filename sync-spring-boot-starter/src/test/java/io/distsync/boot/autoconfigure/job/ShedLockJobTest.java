@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.job;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.SyncJob;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -12,6 +13,7 @@ import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 
+@SlowTest
 class ShedLockJobTest extends FormerLockContract {
 
     static class NotEnabled extends Work {

@@ -25,6 +25,7 @@ import io.distsync.job.JobRecord;
 import io.distsync.job.JobRun;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.JobStatus;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.Scheduler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -68,6 +69,7 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+@SlowTest
 class SyncJobTest {
 
     @AutoClose

@@ -9,11 +9,13 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.job.JobOutcome;
 import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ApplicationContext;
 
+@SlowTest
 class SyncLockedJobTest extends FormerLockContract {
 
     static class Skipping extends Work {

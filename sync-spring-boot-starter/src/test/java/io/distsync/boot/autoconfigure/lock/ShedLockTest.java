@@ -9,6 +9,7 @@ import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Tests the ShedLock adapter with two providers that share a service. */
+@SlowTest
 class ShedLockTest {
 
     private static final Duration MINUTES = Duration.ofMinutes(5);

@@ -13,6 +13,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.internal.queue.Contender;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /** Tests the Spring Integration adapter with two registries that share a service. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // An exception before unlock() fails the test anyway.
+@SlowTest
 class SpringIntegrationLocksTest {
 
     private final SyncService service = SyncService.local();

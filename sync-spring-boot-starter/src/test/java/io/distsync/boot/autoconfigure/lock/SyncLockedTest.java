@@ -21,6 +21,7 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 
 /** Tests how {@link SyncLocked} methods name, acquire and release their locks. */
+@SlowTest
 class SyncLockedTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()

@@ -38,6 +38,7 @@ import io.distsync.shard.Shard;
 import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardView;
 import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -81,6 +82,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * long because it contains the annotated beans for its cases.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class ShutdownTest {
 
     private static final Logger LIFECYCLE_LOG = (Logger) LoggerFactory.getLogger(DefaultLifecycleProcessor.class);

@@ -21,6 +21,7 @@ import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ import reactor.core.publisher.Flux;
  * Compares each annotation with a method that is only transactional, for each propagation and each kind of caller. The
  * class is long because it contains the annotated beans for its cases.
  */
+@SlowTest
 class TransactionMatrixTest {
 
     private static final Executor OTHER_THREAD = task ->

@@ -7,6 +7,7 @@ import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.net.URI;
@@ -35,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs docs/start/getting-started.md with the settings, commands and responses from that page. */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
+@EssentialTest
 class GettingStartedTest {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

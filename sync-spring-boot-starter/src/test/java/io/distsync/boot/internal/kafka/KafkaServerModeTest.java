@@ -24,6 +24,7 @@ import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -74,6 +75,7 @@ import org.springframework.context.annotation.Configuration;
  */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
+@EssentialTest
 class KafkaServerModeTest {
 
     private static final String LOGIN =

@@ -27,6 +27,7 @@ import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.protocol.ProtocolVersion;
@@ -59,6 +60,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /** Tests Redis mode with real servers. The cases stay in one long class to share a server and the context setup. */
 @ServerTest
+@EssentialTest
 class RedisServerModeTest {
 
     private static RedisServer shared;
