@@ -55,3 +55,34 @@ jobs:
         with:
           name: test-reports
           path: "*/target/*-reports"
+
+  simulation:
+    if: github.event_name == 'schedule' || inputs.full
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --init
+    timeout-minutes: 120
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install the JDK and Maven
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # Only restores the cache, because this job downloads a small part of the dependencies.
+      - uses: actions/cache/restore@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('pom.xml', '*/pom.xml') }}
+          restore-keys: maven-
+      - name: Simulate a cluster with new seeds
+        run: .ci/run simulation
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: simulation-reports
+          path: "*/target/*-reports"
