@@ -4,6 +4,7 @@ import static io.distsync.release.KilledApplication.BUSY_STREAMS;
 import static io.distsync.release.KilledApplication.COMMANDS;
 import static io.distsync.release.KilledApplication.handleCommands;
 import static io.distsync.release.ShardCommands.SHARDS;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 import static org.assertj.core.api.Assertions.assertThat;

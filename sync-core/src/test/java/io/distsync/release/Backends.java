@@ -21,6 +21,9 @@ final class Backends {
     /** A topic with a dedicated Kafka topic. */
     static final String DECLARED = "declared";
 
+    /** The Kafka topic that all undeclared topics share. */
+    static final String SHARED = "shop_x3A_stream_shared";
+
     private Backends() {}
 
     static SyncBackend open(List<String> servers) {

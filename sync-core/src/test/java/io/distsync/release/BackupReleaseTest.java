@@ -1,6 +1,6 @@
 package io.distsync.release;
 
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -32,13 +32,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BackupReleaseTest {
 
     static List<Release> releases() {
-        return Release.published(Release.Library.CORE).stream()
-                .filter(release -> release.isAtLeast("0.2.0"))
-                .toList();
+        return Release.since("0.2.0", Release.Library.CORE);
+    }
+
+    static List<Release> firstRelease() {
+        return releases().subList(0, 1);
+    }
+
+    static List<Release> laterReleases() {
+        return releases().stream().skip(1).toList();
     }
 
     @ParameterizedTest(name = "release {0}")
-    @MethodSource("releases")
+    @MethodSource("firstRelease")
     void backupIsRestoredCompletely(Release release, @TempDir Path folder) {
         String file = folder.resolve("shop.backup").toString();
         try (Servers source = Servers.start(Mode.REDIS, Durability.NONE);
@@ -64,6 +70,13 @@ class BackupReleaseTest {
             worker.assertAuditTrailOn(current);
             assertThat(current.unreadable()).isEmpty();
         }
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("laterReleases")
+    @FullBuildTest
+    void backupOfALaterReleaseIsRestoredCompletely(Release release, @TempDir Path folder) {
+        backupIsRestoredCompletely(release, folder);
     }
 
     @ParameterizedTest(name = "release {0}")

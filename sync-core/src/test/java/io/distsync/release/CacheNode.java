@@ -1,7 +1,7 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Map.entry;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.cache.CacheLookup;
@@ -162,9 +162,7 @@ final class CacheNode implements CacheCommands {
             caches = SyncCaches.using(service);
         }
         SyncCache<Object, V> cache = caches.cache(name + ":" + kind.name(), kind.type(), OPTIONS);
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(5))
-                .until(cache::mode, CacheMode.NORMAL::equals);
+        eventually().until(cache::mode, CacheMode.NORMAL::equals);
         return KEYS.entrySet().stream()
                 .<Slot<?>>map(key -> new Slot<>(kind.name() + " by " + key.getKey(), cache, key.getValue(), kind))
                 .toList();

@@ -1,5 +1,6 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.Release;
@@ -23,9 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the release compatibility suite in Kafka mode, for the first release. */
 class KafkaReleaseTest extends ReleaseConformance {
-
-    /** The Kafka topic that all undeclared topics share. */
-    private static final String SHARED = "shop_x3A_stream_shared";
 
     /** The name of the thread that reads from Kafka. */
     private static final String FEED_THREAD = "distsync-kafka-feed";
@@ -104,8 +102,8 @@ class KafkaReleaseTest extends ReleaseConformance {
                 Map.of("bootstrap.servers", servers.arguments().get(1));
         try (Consumer<String, byte[]> consumer =
                 new KafkaConsumer<>(config, new StringDeserializer(), new ByteArrayDeserializer())) {
-            List<TopicPartition> partitions = consumer.partitionsFor(SHARED).stream()
-                    .map(partition -> new TopicPartition(SHARED, partition.partition()))
+            List<TopicPartition> partitions = consumer.partitionsFor(Backends.SHARED).stream()
+                    .map(partition -> new TopicPartition(Backends.SHARED, partition.partition()))
                     .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);

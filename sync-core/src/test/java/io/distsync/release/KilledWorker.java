@@ -1,6 +1,6 @@
 package io.distsync.release;
 
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.Release;

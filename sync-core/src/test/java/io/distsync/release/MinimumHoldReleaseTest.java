@@ -1,7 +1,8 @@
 package io.distsync.release;
 
 import static io.distsync.release.MinimumHoldNode.PERIOD;
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -12,6 +13,7 @@ import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.internal.queue.MinimumHoldMarkers;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -42,7 +44,11 @@ class MinimumHoldReleaseTest {
     }
 
     static List<Release> releases() {
-        return Release.published(Release.Library.CORE);
+        return Release.before("0.3.0", Release.Library.CORE);
+    }
+
+    static List<Release> laterReleases() {
+        return Release.since("0.3.0", Release.Library.CORE);
     }
 
     @ParameterizedTest(name = "release {0}")
@@ -77,6 +83,13 @@ class MinimumHoldReleaseTest {
         eventually().until(() -> beginOnPublished("new").equals("true"));
     }
 
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("laterReleases")
+    @FullBuildTest
+    void markersOfLaterReleasesKeepTheirMeaning(Release release) {
+        markersKeepTheirMeaning(release);
+    }
+
     /** Moves the stored end of a marker into the past. */
     private void skipToEnd(String lock) {
         assertThat(servers.redis().call("ZADD", "lease:{held:" + lock + "}", "XX", "CH", "1", "at-least-for"))
@@ -86,6 +99,6 @@ class MinimumHoldReleaseTest {
     private String beginOnPublished(String lock) {
         String request = UUID.randomUUID().toString();
         processes.write(published, request + " " + lock);
-        return processes.await(published, request, Duration.ofMinutes(2)).detail();
+        return processes.await(published, request, BOUND).detail();
     }
 }

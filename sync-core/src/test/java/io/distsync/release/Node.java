@@ -12,4 +12,6 @@ interface Node
                 ShardCommands,
                 ConfigCommands,
                 CacheCommands,
-                WorkerCommands {}
+                WorkerCommands,
+                TurnCommands,
+                RecoveryCommands {}

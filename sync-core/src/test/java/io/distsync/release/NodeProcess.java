@@ -1,12 +1,13 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.Release;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the calls of a {@link Node} to the process that runs it. */
 final class NodeProcess implements InvocationHandler {
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Processes processes;
     private final Release release;
@@ -44,7 +43,7 @@ final class NodeProcess implements InvocationHandler {
         }
         Command command = Command.of(commands.incrementAndGet(), method, arguments);
         processes.write(pid, Command.write(command));
-        Report response = processes.await(pid, String.valueOf(command.id()), TIMEOUT);
+        Report response = processes.await(pid, String.valueOf(command.id()), BOUND);
         if (response.event().equals(ReleasedNode.FAILURE)) {
             throw new AssertionError(method.getName() + " failed on the node of " + release + ": "
                     + Command.read(response.detail(), String.class));

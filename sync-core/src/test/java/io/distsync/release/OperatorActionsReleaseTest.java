@@ -1,6 +1,7 @@
 package io.distsync.release;
 
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -40,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OperatorActionsReleaseTest {
 
     private static final Duration LEASE = Duration.ofSeconds(9);
-    private static final Duration WAIT = Duration.ofSeconds(30);
 
     private final Servers servers = Servers.start(Mode.REDIS, Durability.NONE);
     private final Processes processes = new Processes();
@@ -110,7 +110,7 @@ class OperatorActionsReleaseTest {
         SyncSemaphore semaphore = semaphores.semaphore("x", 3);
         node.acquire("x", 1, LEASE);
         eventually().until(() -> node.hasPermits("x"));
-        try (Permit own = semaphore.tryAcquire(2, WAIT).orElseThrow()) {
+        try (Permit own = semaphore.tryAcquire(2, BOUND).orElseThrow()) {
             semaphore.resize(1);
             eventually()
                     .until(() -> find(semaphores.inventory())

@@ -1,5 +1,7 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
+
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Versioned;
@@ -35,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /** Executes the commands for locks, semaphores, counters, elections and the registry. */
 final class RecipeNode implements RecipeCommands {
 
-    private static final Duration WAIT = Duration.ofSeconds(60);
     private static final int PERMITS = 3;
 
     private final SyncService service;
@@ -63,7 +64,7 @@ final class RecipeNode implements RecipeCommands {
 
     @Override
     public void lock(String name, Duration lease) {
-        grants.put(name, locks.tryLockAsync(name, WAIT, LockOptions.defaults().withLease(lease)));
+        grants.put(name, locks.tryLockAsync(name, BOUND, LockOptions.defaults().withLease(lease)));
     }
 
     @Override
@@ -71,7 +72,7 @@ final class RecipeNode implements RecipeCommands {
         grants.put(
                 name,
                 locks.tryLockAsync(
-                        name, WAIT, LockOptions.defaults().withLease(lease).shared()));
+                        name, BOUND, LockOptions.defaults().withLease(lease).shared()));
     }
 
     @Override
@@ -99,7 +100,7 @@ final class RecipeNode implements RecipeCommands {
     public void incrementLocked(String map, String lock, int times) {
         SyncMap<Long> guarded = service.map(TopicNode.numbers(map));
         for (int i = 0; i < times; i++) {
-            try (LockGrant grant = locks.tryLock(lock, WAIT).orElseThrow()) {
+            try (LockGrant grant = locks.tryLock(lock, BOUND).orElseThrow()) {
                 long value = guarded.get("").map(Versioned::value).orElse(0L);
                 boolean accepted = guarded.commit(commit ->
                                 commit.fence(lock, grant.token().version()).put("", value + 1))
@@ -122,7 +123,7 @@ final class RecipeNode implements RecipeCommands {
                         .lease(lease)
                         .build()
                         .semaphore(semaphore, PERMITS)
-                        .tryAcquireAsync(wanted, WAIT));
+                        .tryAcquireAsync(wanted, BOUND));
     }
 
     @Override

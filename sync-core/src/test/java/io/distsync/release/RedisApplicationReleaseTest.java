@@ -1,11 +1,20 @@
 package io.distsync.release;
 
+import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
+import java.util.List;
 
-/** Runs the release compatibility suite of event stores, shards, configuration and caches in Redis mode. */
+/** Runs the release compatibility suite of event stores, shards, configuration and caches in Redis mode, for the releases before 0.3.0. */
 class RedisApplicationReleaseTest extends ApplicationReleaseConformance {
 
     RedisApplicationReleaseTest() {
         super(Mode.REDIS);
+    }
+
+    @Override
+    List<Release> releases() {
+        return super.releases().stream()
+                .filter(each -> !each.isAtLeast("0.3.0"))
+                .toList();
     }
 }

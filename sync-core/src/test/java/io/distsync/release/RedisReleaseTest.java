@@ -1,8 +1,9 @@
 package io.distsync.release;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -16,6 +17,7 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.faults.ObservedTurns;
+import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.internal.admin.StoreAccess;
@@ -34,7 +36,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Runs the release compatibility suite in Redis mode. */
+/** Runs the release compatibility suite in Redis mode, for the releases before 0.3.0. */
 class RedisReleaseTest extends ReleaseConformance {
 
     /** The time that both nodes need to detect the server's new replication id and agree on it. */
@@ -42,6 +44,13 @@ class RedisReleaseTest extends ReleaseConformance {
 
     RedisReleaseTest() {
         super(Mode.REDIS);
+    }
+
+    @Override
+    List<Release> releases() {
+        return super.releases().stream()
+                .filter(each -> !each.isAtLeast("0.3.0"))
+                .toList();
     }
 
     /**
@@ -59,20 +68,20 @@ class RedisReleaseTest extends ReleaseConformance {
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(redis.port()));
             eventually().until(() -> !replicationId(redis).equals(id));
 
-            await().during(AGREEMENT)
-                    .atMost(AGREEMENT.multipliedBy(5))
-                    .pollInterval(Duration.ofMillis(20))
-                    .untilAsserted(() -> {
-                        for (Node node : List.of(published, current)) {
-                            node.increment("replicated", 1);
-                            epochs.add(node.head("replicated").epoch());
-                        }
-                        assertThat(epochs).hasSizeLessThanOrEqualTo(2);
-                    });
+            eventually().during(AGREEMENT).untilAsserted(() -> {
+                for (Node node : List.of(published, current)) {
+                    node.increment("replicated", 1);
+                    epochs.add(node.head("replicated").epoch());
+                }
+                assertThat(epochs).hasSizeLessThanOrEqualTo(2);
+            });
         }
     }
 
-    /** The published node writes during every run of the function, until it has done so within a turn. */
+    /**
+     * The published node writes during every run of the function, until it has done so within a turn. A release that takes turns
+     * may wait for that turn to expire.
+     */
     @Test
     void publishedNodeOvertakesTurnsAndNoUpdateIsLost() {
         int updates = 20;
@@ -82,9 +91,8 @@ class RedisReleaseTest extends ReleaseConformance {
         AtomicBoolean overtakenInTurn = new AtomicBoolean();
         CompletableFuture<Void> third = CompletableFuture.runAsync(() -> current.increment("contended", updates));
         try (SyncBackend backend = ObservedTurns.of(servers.openDirect(), topic -> turns.incrementAndGet());
-                SyncService service = SyncService.builder(backend)
-                        .timeout(Duration.ofSeconds(30))
-                        .build()) {
+                SyncService service =
+                        SyncService.builder(backend).timeout(BOUND).build()) {
             for (int i = 0; i < updates; i++) {
                 turns.set(0);
                 overtakenInTurn.set(false);
@@ -110,7 +118,7 @@ class RedisReleaseTest extends ReleaseConformance {
     @Test
     void topicsOfThePublishedReleaseAreListedAndDescribed() {
         try (SyncBackend backend = servers.openDirect()) {
-            StoreAccess store = new StoreAccess(backend, Duration.ofSeconds(30));
+            StoreAccess store = new StoreAccess(backend, BOUND);
             for (Sample sample : Sample.values()) {
                 Topic<Document> topic = sample.topic(release.name());
                 Contents contents = published.read(release.name(), sample);

@@ -37,10 +37,14 @@ public final class ReleasedNode implements ProcessCommands {
     private static final Pattern UNREADABLE = Pattern.compile("event.action=.*(foreign|undecodable)");
 
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    private final SyncBackend backend;
+    private final SyncService service;
 
-    private ReleasedNode() {
+    private ReleasedNode(List<String> servers) {
         logged.start();
         ((Logger) LoggerFactory.getLogger("io.distsync")).addAppender(logged);
+        backend = Backends.open(servers);
+        service = SyncService.using(backend);
     }
 
     /**
@@ -51,9 +55,9 @@ public final class ReleasedNode implements ProcessCommands {
     public static void main(String[] arguments) throws IOException {
         String owner = arguments[0];
         List<String> servers = List.of(arguments).subList(1, arguments.length);
-        ReleasedNode process = new ReleasedNode();
-        SyncBackend backend = Backends.open(servers);
-        SyncService service = SyncService.using(backend);
+        ReleasedNode process = new ReleasedNode(servers);
+        SyncBackend backend = process.backend;
+        SyncService service = process.service;
         List<Object> parts = new ArrayList<>(
                 List.of(process, new TopicNode(servers, backend, service), new RecipeNode(owner, service)));
         if (SyncService.class.getResource("event/EventStore.class") != null) { // 0.1.0 lacks these recipes
@@ -64,6 +68,10 @@ public final class ReleasedNode implements ProcessCommands {
         }
         if (SyncService.class.getResource("job/SyncJobs.class") != null) { // since 0.2.0
             parts.add(new WorkerNode(owner, backend, service));
+        }
+        if (SyncService.class.getResource("backend/Turns.class") != null) { // since 0.3.0
+            parts.add(new TurnNode(backend));
+            parts.add(new RecoveryNode(owner, backend, service));
         }
         try (BufferedReader commands =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
@@ -87,6 +95,12 @@ public final class ReleasedNode implements ProcessCommands {
     @Override
     public long pid() {
         return ProcessHandle.current().pid();
+    }
+
+    @Override
+    public void closeBackend() {
+        service.close();
+        backend.close();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.distsync.release;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
@@ -100,7 +100,7 @@ enum Sample {
     private static void putLeased(SyncMap<Document> map) {
         map.put("kept", Document.of("kept", 1), LeaseOptions.lease("session 1", Duration.ofHours(1)));
         map.put("expired", Document.of("expired", 2), LeaseOptions.ttl(Duration.ofMillis(1)));
-        await().until(() -> map.get("expired").isEmpty());
+        eventually().until(() -> map.get("expired").isEmpty());
     }
 
     private static void putFew(SyncMap<Document> map) {

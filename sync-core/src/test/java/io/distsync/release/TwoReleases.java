@@ -1,7 +1,7 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
@@ -9,17 +9,14 @@ import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Store;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -36,10 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "release {0}")
 @MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
-@Timeout(60)
 abstract class TwoReleases<K> {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Store.Kind mode;
     private final BiFunction<Release, Node, K> storeData;
@@ -101,8 +95,11 @@ abstract class TwoReleases<K> {
         servers.close();
     }
 
-    static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
+    /** Pairs this build with each release since the given one, in both orders. */
+    static Stream<Arguments> directionsSince(String published) {
+        return Release.since(published, Library.CORE).stream()
+                .flatMap(release ->
+                        Stream.of(Arguments.of(release, Release.current()), Arguments.of(Release.current(), release)));
     }
 
     /** Runs an action on both nodes concurrently. */

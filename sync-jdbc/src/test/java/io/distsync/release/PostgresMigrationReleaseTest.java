@@ -1,12 +1,13 @@
 package io.distsync.release;
 
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.PostgresStore;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PostgresMigrationReleaseTest {
 
     static List<Release> releases() {
-        return Release.published(Release.Library.JDBC);
+        return Release.before("0.3.0", Release.Library.JDBC);
+    }
+
+    static List<Release> laterReleases() {
+        return Release.since("0.3.0", Release.Library.JDBC);
     }
 
     @ParameterizedTest
@@ -59,5 +64,12 @@ class PostgresMigrationReleaseTest {
                             () -> assertThat(running.receivedValues("state")).isEqualTo(all));
             assertThat(current.head("state").epoch()).isEqualTo(epoch);
         }
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("laterReleases")
+    @FullBuildTest
+    void nodesOfLaterReleasesWorkThroughTheStartOfThisBuild(Release release) {
+        publishedNodesWorkThroughTheMigrationAndStartAfterIt(release);
     }
 }

@@ -1,6 +1,7 @@
 package io.distsync.release;
 
-import static io.distsync.release.TwoReleases.eventually;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -14,6 +15,7 @@ import io.distsync.event.NewEvent;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.transaction.TransactionParticipant;
 import java.sql.Connection;
@@ -30,7 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PostgresStagingReleaseTest {
 
     static List<Release> releases() {
-        return Release.published(Release.Library.JDBC);
+        return Release.before("0.3.0", Release.Library.JDBC);
+    }
+
+    static List<Release> laterReleases() {
+        return Release.since("0.3.0", Release.Library.JDBC);
     }
 
     @ParameterizedTest
@@ -42,9 +48,8 @@ class PostgresStagingReleaseTest {
                         .withoutSweeps()
                         .transactionIdleTimeout(Duration.ofMinutes(2))
                         .build();
-                SyncService service = SyncService.builder(backend)
-                        .timeout(Duration.ofMinutes(1))
-                        .build();
+                SyncService service =
+                        SyncService.builder(backend).timeout(BOUND).build();
                 EventStore<Document> events = EventStore.open(service, "orders", EventNode.TYPES);
                 Connection connection = store.server().dataSource("postgres").getConnection()) {
             backend.connect();
@@ -97,5 +102,12 @@ class PostgresStagingReleaseTest {
             published.erase("orders", "a", 4);
             assertThat(events.read("a", 0, 10)).hasSize(3);
         }
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("laterReleases")
+    @FullBuildTest
+    void nodeOfALaterReleaseRespectsStagedEvents(Release release) throws SQLException {
+        publishedNodeRespectsStagedEvents(release);
     }
 }

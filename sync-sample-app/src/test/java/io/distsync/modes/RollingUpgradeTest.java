@@ -6,8 +6,8 @@ import static io.distsync.modes.UpgradeLoad.LOCK;
 import static io.distsync.modes.UpgradeLoad.NODE;
 import static io.distsync.modes.UpgradeLoad.PROJECTION;
 import static io.distsync.modes.UpgradeLoad.STATE;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.lease.FencingToken;
 import io.distsync.modes.Observation.Kind;
@@ -33,17 +33,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Upgrades three nodes of the previous release under an {@link UpgradeLoad}, by the steps of {@code docs/operations/upgrading.md},
+ * Upgrades three nodes of a published release under an {@link UpgradeLoad}, by the steps of {@code docs/operations/upgrading.md},
  * and rolls one of them back. A failed test keeps the output of the nodes in its temporary directory.
  */
 @ServerTest
 @FullBuildTest
 class RollingUpgradeTest {
 
-    private static final String PREVIOUS = "0.2.0";
+    private static final String PREVIOUS = "0.3.0";
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /** The test spends most of its time starting JVMs. */
     private static final List<String> QUICK_START =
@@ -58,10 +57,21 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
+        run(mode, PREVIOUS);
+    }
+
+    /** The nodes of this release take no turns, and create a PostgreSQL database with layout 1. */
+    @ParameterizedTest
+    @EnumSource(Store.Mode.class)
+    void clusterOfAnEarlierReleaseKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
+        run(mode, "0.2.0");
+    }
+
+    private void run(Store.Mode mode, String published) throws IOException {
         try (Store store = new Store(mode, directory)) {
             store.expect(NAMES);
             try {
-                upgradeAndRollBack(store);
+                upgradeAndRollBack(store, published);
                 handOverTo(running.getLast());
                 verify(running.getLast());
             } finally {
@@ -70,15 +80,15 @@ class RollingUpgradeTest {
         }
     }
 
-    private void upgradeAndRollBack(Store store) throws IOException {
+    private void upgradeAndRollBack(Store store, String published) throws IOException {
         for (String name : NAMES) {
-            start(store, name, PREVIOUS);
+            start(store, name, published);
         }
         awaitWork(running);
-        for (String release : List.of(CURRENT, CURRENT, CURRENT, PREVIOUS)) {
+        for (String release : List.of(CURRENT, CURRENT, CURRENT, published)) {
             Node oldest = running.remove();
             oldest.jvm.process().getOutputStream().close();
-            eventually(oldest + " stops", () -> !oldest.jvm.process().isAlive());
+            awaitWhileHealthy(oldest + " stops", () -> !oldest.jvm.process().isAlive());
             assertThat(oldest.jvm.awaitExit()).as("the exit code of %s", oldest).isZero();
             start(store, oldest.name, release);
             awaitWork(running);
@@ -100,7 +110,7 @@ class RollingUpgradeTest {
         for (Node node : running) {
             if (!node.equals(heir)) {
                 node.proceed(2);
-                eventually(
+                awaitWhileHealthy(
                         node + " resigns",
                         () -> !node.observed(Kind.RESIGNED, NODE).isEmpty());
             }
@@ -111,9 +121,9 @@ class RollingUpgradeTest {
     /** Waits until all nodes are up. Each must then make progress with every call, and one of them with the background work. */
     private void awaitWork(Collection<Node> nodes) {
         for (Node node : nodes) {
-            eventually(node + " is up", () -> node.observed(Kind.UP, NODE).size() == 2);
-            assertThat(node.observed(Kind.UP, NODE))
-                    .allMatch(library -> library.text().endsWith(PREVIOUS + ".jar") == node.release.equals(PREVIOUS));
+            awaitWhileHealthy(
+                    node + " is up", () -> node.observed(Kind.UP, NODE).size() == 2);
+            assertThat(node.observed(Kind.UP, NODE)).allMatch(library -> node.isLoadedFrom(library.text()));
         }
         long since = System.nanoTime();
         for (Node node : nodes) {
@@ -129,7 +139,7 @@ class RollingUpgradeTest {
     }
 
     private void awaitMore(Collection<Node> nodes, Kind kind, String subject, long since, int count) {
-        eventually(
+        awaitWhileHealthy(
                 kind + " " + subject + " on " + nodes,
                 () -> observed(nodes, kind, subject)
                                 .filter(each -> each.nanos() - since > 0)
@@ -139,7 +149,7 @@ class RollingUpgradeTest {
 
     private void verify(Node lastWriter) throws IOException {
         lastWriter.proceed(1);
-        eventually(
+        awaitWhileHealthy(
                 "the calls end", () -> !lastWriter.observed(Kind.DRAINED, NODE).isEmpty());
         running.forEach(node -> awaitLastWrite(node, STATE, STATE));
         awaitLastWrite(lastWriter, EVENTS, EVENTS);
@@ -168,7 +178,7 @@ class RollingUpgradeTest {
                 .mapToLong(Observation::number)
                 .max()
                 .orElseThrow();
-        eventually(
+        awaitWhileHealthy(
                 receiver + " " + last + " reaches " + node,
                 () -> node.observed(Kind.RECEIVED, receiver).stream().anyMatch(each -> each.number() == last));
     }
@@ -220,9 +230,9 @@ class RollingUpgradeTest {
         return nodes.stream().flatMap(node -> node.observed(kind, subject).stream());
     }
 
-    private void eventually(String what, Callable<Boolean> condition) {
-        await(what)
-                .atMost(PATIENCE)
+    private void awaitWhileHealthy(String what, Callable<Boolean> condition) {
+        eventually(what)
+                .atMost(Jvm.PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(500))
                 .pollInSameThread()
@@ -255,6 +265,13 @@ class RollingUpgradeTest {
             this.name = name;
             this.release = release;
             this.jvm = jvm;
+        }
+
+        /** Returns whether the location of a library belongs to the release of this node. */
+        boolean isLoadedFrom(String location) {
+            return release.equals(CURRENT)
+                    ? !location.contains("/resources/releases/")
+                    : location.endsWith("-" + release + ".jar");
         }
 
         /** Lets the node take further steps of its shutdown. */

@@ -1,6 +1,6 @@
 package io.distsync.modes;
 
-import static org.awaitility.Awaitility.await;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -66,7 +66,8 @@ public final class UpgradeNode {
                         .listenerBuffer(UpgradeLoad.BACKLOG)
                         .build()) {
             DistributedSync<?> view = service.sync(UpgradeLoad.TALLY);
-            await().atMost(Jvm.PATIENCE)
+            eventually()
+                    .atMost(Jvm.PATIENCE)
                     .dontCatchUncaughtExceptions()
                     .until(() -> view.status().isCurrent()
                             && (!(backend instanceof RaftSyncBackend raft)

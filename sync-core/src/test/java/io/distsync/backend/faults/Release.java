@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record Release(String name) {
 
     /** The names of the published releases, oldest first. */
-    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0");
+    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0");
 
     private static final Release CURRENT = new Release("current");
 
@@ -58,6 +58,20 @@ public record Release(String name) {
         return PUBLISHED.stream()
                 .map(Release::new)
                 .filter(release -> Files.exists(release.location(library)))
+                .toList();
+    }
+
+    /** Returns the published releases that contain a module and precede the given one, oldest first. */
+    public static List<Release> before(String published, Library library) {
+        return published(library).stream()
+                .filter(release -> !release.isAtLeast(published))
+                .toList();
+    }
+
+    /** Returns the published releases that contain a module, beginning with the given one. */
+    public static List<Release> since(String published, Library library) {
+        return published(library).stream()
+                .filter(release -> release.isAtLeast(published))
                 .toList();
     }
 

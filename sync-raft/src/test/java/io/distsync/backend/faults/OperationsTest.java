@@ -44,12 +44,20 @@ class OperationsTest {
             redis(SERVER, RedisProcedures::deleteTopic, "Deleting a damaged topic"),
             rollingUpdateFrom(new Release("0.1.0")),
             rollingUpdateFrom(new Release("7b9415ca")),
+            rollingUpdateFrom(new Release("0.2.0")),
             rollingUpdateFrom(Release.previous()),
             redis(
                     SERVER,
                     (redis, manual) -> RedisProcedures.upgradeWithJacksonSettings(redis),
                     "Upgrading with Jackson settings"),
-            raft("upgrade", RaftProcedures::upgrade, "Restarting or upgrading the members"),
+            raft(
+                    "upgrade",
+                    cluster -> RaftProcedures.upgrade(cluster, Release.previous()),
+                    "Restarting or upgrading the members"),
+            raft(
+                    "upgrade from 0.2.0",
+                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.2.0")),
+                    "Restarting or upgrading the members"),
             raft("restart", RaftProcedures::restart, "Restarting or upgrading the members"),
             raft("three voters", RaftProcedures::recoverFromLostMajority, "Recovering from a lost majority"),
             raft("three voters", RaftProcedures::rotateCertificates, "Rotating certificates"),

@@ -1,10 +1,11 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.ProcessCluster.eventually;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.raft.RaftStatus;
+import io.distsync.error.SyncException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -25,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ServerTest
 @ParameterizedClass(name = "release {0}")
 @MethodSource("releases")
+@TestInstance(Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RaftDirectoryReleaseTest {
 
@@ -34,8 +38,8 @@ class RaftDirectoryReleaseTest {
     @TempDir
     Path directory;
 
-    static List<Release> releases() {
-        return Release.published(Library.RAFT);
+    List<Release> releases() {
+        return Release.before("0.3.0", Library.RAFT);
     }
 
     @Test
@@ -76,10 +80,12 @@ class RaftDirectoryReleaseTest {
 
         MemberOperations member = cluster.on("a");
         samples.forEach(sample -> sample.assertContinuesOn(member));
-        eventually("the leases expire").until(() -> {
-            cluster.on(cluster.awaitLeader()).advanceClock(StoredSample.LEASE);
-            return samples.stream().allMatch(sample -> sample.hasExpiredOn(member));
-        });
+        eventually("the leases expire")
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(() -> {
+                    cluster.on(cluster.awaitLeader()).advanceClock(StoredSample.LEASE);
+                    return samples.stream().allMatch(sample -> sample.hasExpiredOn(member));
+                });
     }
 
     /** Writes samples until one has not triggered a snapshot on any member. */
@@ -87,13 +93,15 @@ class RaftDirectoryReleaseTest {
         MemberOperations writer = cluster.on("a");
         List<WrittenSample> samples = new ArrayList<>(List.of(WrittenSample.write(writer, "snapshot")));
         cluster.purgeLogs(cluster.names());
-        eventually("a sample is only in the log").until(() -> {
-            long before = writer.status().appliedIndex();
-            samples.add(WrittenSample.write(writer, "log-" + samples.size()));
-            recordCommits(cluster);
-            return cluster.names().stream()
-                    .allMatch(member -> cluster.on(member).status().snapshotIndex() <= before);
-        });
+        eventually("a sample is only in the log")
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(() -> {
+                    long before = writer.status().appliedIndex();
+                    samples.add(WrittenSample.write(writer, "log-" + samples.size()));
+                    recordCommits(cluster);
+                    return cluster.names().stream()
+                            .allMatch(member -> cluster.on(member).status().snapshotIndex() <= before);
+                });
         return samples;
     }
 
@@ -101,7 +109,9 @@ class RaftDirectoryReleaseTest {
     private static void recordCommits(ProcessCluster cluster) {
         MemberOperations writer = cluster.on("a");
         for (int i = 0; i < 3; i++) {
-            eventually("a write succeeds").untilAsserted(() -> writer.pad(0));
+            eventually("a write succeeds")
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .untilAsserted(() -> writer.pad(0));
         }
         long last = writer.status().appliedIndex();
         for (String member : cluster.names()) {

@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.raft.RaftStatus;
@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -117,7 +116,7 @@ class RaftUpgradeTest {
     private void contendUntilLogHasAPlace(String member) {
         String topic = "contended-" + UUID.randomUUID();
         Queue<Long> revisions = new ConcurrentLinkedQueue<>();
-        await().atMost(Duration.ofMinutes(2)).until(() -> {
+        eventually("the log has a place").until(() -> {
             cluster.names().stream()
                     .map(name -> CompletableFuture.runAsync(
                             () -> updateRepeatedly(name, topic, revisions), task -> new Thread(task).start()))
@@ -220,7 +219,7 @@ class RaftUpgradeTest {
 
     /** The store reports a clock once a majority runs 0.2.0 or later. An election can fail a single read. */
     private void awaitClock(String member, Predicate<@Nullable Instant> expected) {
-        await().atMost(Duration.ofMinutes(1))
+        eventually()
                 .ignoreExceptionsInstanceOf(NotAppliedException.class)
                 .until(() -> expected.test(cluster.on(member).readClock()));
     }
