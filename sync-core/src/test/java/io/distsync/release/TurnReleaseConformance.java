@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -105,10 +106,14 @@ abstract class TurnReleaseConformance {
     @ParameterizedTest
     @MethodSource("directions")
     void otherNodeExpiresAnAbandonedPlace(Node holder, Node waiter) {
-        String state = newState();
-        assertThat(holder.requestTurn(state)).isEqualTo("1");
+        AtomicReference<String> blocked = new AtomicReference<>();
+        beforeAnyExpiry(state -> {
+            assertThat(holder.requestTurn(state)).isEqualTo("1");
+            assertThat(waiter.requestTurn(state)).isNull();
+            blocked.set(state);
+        });
 
-        eventually().until(() -> waiter.requestTurn(state), "1"::equals);
+        eventually().until(() -> waiter.requestTurn(blocked.get()), "1"::equals);
     }
 
     @Test
