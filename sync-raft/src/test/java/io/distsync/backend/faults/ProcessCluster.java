@@ -1,7 +1,7 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.error.SyncException;
@@ -24,7 +24,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 
 /**
  * A Raft cluster with one process for each member. Each member can run any {@link Release}. Network faults and disk
@@ -33,6 +32,11 @@ import org.awaitility.core.ConditionFactory;
 final class ProcessCluster implements AutoCloseable {
 
     /* Threads. Only the test thread injects faults. Workers look up the current process of their member. */
+
+    /** A wait may include the start of several JVMs. It ignores typed failures, which any election can cause. */
+    private static final Duration MEMBER_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)");
 
@@ -62,14 +66,6 @@ final class ProcessCluster implements AutoCloseable {
         this.directory = directory;
         this.names = network.names();
         this.network = network;
-    }
-
-    /** Waits for a condition. Typed failures count as "not yet", because any election can cause them. */
-    static ConditionFactory eventually(String condition) {
-        return await(condition)
-                .atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofMillis(50))
-                .ignoreExceptionsInstanceOf(SyncException.class);
     }
 
     List<String> names() {
@@ -106,6 +102,9 @@ final class ProcessCluster implements AutoCloseable {
 
     String awaitLeader() {
         return eventually("a leader has a majority")
+                .atMost(MEMBER_TIMEOUT)
+                .pollInterval(POLL)
+                .ignoreExceptionsInstanceOf(SyncException.class)
                 .until(
                         () -> running().stream()
                                 .map(name -> on(name).status())
@@ -121,7 +120,11 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void awaitStatus(String name, String condition, Predicate<RaftStatus> matches) {
-        eventually(name + " " + condition).until(() -> on(name).status(), matches);
+        eventually(name + " " + condition)
+                .atMost(MEMBER_TIMEOUT)
+                .pollInterval(POLL)
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(() -> on(name).status(), matches);
     }
 
     /** Starts a member on the release of its last start. Its first start uses the current build. */
@@ -174,7 +177,11 @@ final class ProcessCluster implements AutoCloseable {
         for (String added : except(founder)) {
             start(added, release, names.subList(0, names.indexOf(added) + 1));
             String address = Objects.requireNonNull(network.addresses().get(added));
-            eventually(added + " is added").untilAsserted(() -> on(founder).addMember(added, address));
+            eventually(added + " is added")
+                    .atMost(MEMBER_TIMEOUT)
+                    .pollInterval(POLL)
+                    .ignoreExceptionsInstanceOf(SyncException.class)
+                    .untilAsserted(() -> on(founder).addMember(added, address));
             awaitStatus(added, "is ready", RaftStatus::ready);
         }
     }
@@ -202,12 +209,20 @@ final class ProcessCluster implements AutoCloseable {
     /** Appends to the log until the given members have purged all entries that they have applied so far. */
     void purgeLogs(List<String> purging) {
         MemberOperations writer = on(purging.get(0));
-        eventually("a write succeeds").untilAsserted(() -> writer.pad(0));
+        eventually("a write succeeds")
+                .atMost(MEMBER_TIMEOUT)
+                .pollInterval(POLL)
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .untilAsserted(() -> writer.pad(0));
         long applied = writer.status().appliedIndex();
-        eventually(purging + " have purged entry " + applied).until(() -> {
-            writer.pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
-            return purging.stream().allMatch(member -> firstLogIndex(member) > applied);
-        });
+        eventually(purging + " have purged entry " + applied)
+                .atMost(MEMBER_TIMEOUT)
+                .pollInterval(POLL)
+                .ignoreExceptionsInstanceOf(SyncException.class)
+                .until(() -> {
+                    writer.pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
+                    return purging.stream().allMatch(member -> firstLogIndex(member) > applied);
+                });
     }
 
     /** Returns the lowest index in the names of a member's log segments. */
@@ -245,7 +260,10 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     private void awaitExit(String name) {
-        eventually(name + " has ended").until(() -> !member(name).process().isAlive());
+        eventually(name + " has ended")
+                .atMost(MEMBER_TIMEOUT)
+                .pollInterval(POLL)
+                .until(() -> !member(name).process().isAlive());
     }
 
     private long pid(String name) {
