@@ -45,7 +45,9 @@ final class HandleObserver extends Observer implements SyncListenerCallbacks<Val
             ledger.checkIsStored(node, key, state);
             Change change = stored(key, state.version());
             check(change != null && change.isTombstone() != state.present(), "F24", "receives a foreign change");
-            if (change != null && (delivered != null || state.version().isNewerThan(headAtRegistration))) {
+            boolean isInitial = delivered == null
+                    && (!state.version().isNewerThan(headAtRegistration) || journal.isLost(state.version()));
+            if (change != null && !isInitial) {
                 check(
                         change.previous().equals(versionOf(delivered)),
                         "F1",
