@@ -85,4 +85,6 @@ jobs:
         if: failure()
         with:
           name: simulation-reports
-          path: "*/target/*-reports"
+          path: |
+            sync-core/target/surefire-reports
+            sync-core/target/simulation
