@@ -248,8 +248,10 @@ public abstract class CounterConformance extends RecipeConformance {
             return now == 8 && seen.contains(1L);
         });
         assertThat(seen).containsOnly(8L, 1L);
-        eventually().until(() -> a.leased().total("x") == 8);
-        assertThat(a.stored()).containsExactlyInAnyOrder(7L, 1L);
+        eventually().untilAsserted(() -> {
+            assertThat(a.leased().total("x")).isEqualTo(8);
+            assertThat(a.stored()).containsExactlyInAnyOrder(7L, 1L);
+        });
     }
 
     @Test
@@ -297,8 +299,10 @@ public abstract class CounterConformance extends RecipeConformance {
         a.leased().add("x", 5);
         assertThat(a.leased().total("x")).isEqualTo(7);
         a.heal();
-        eventually().until(() -> b.total("x") == 7);
-        assertThat(a.leased().total("x")).isEqualTo(7);
+        eventually().untilAsserted(() -> {
+            assertThat(b.total("x")).isEqualTo(7);
+            assertThat(a.leased().total("x")).isEqualTo(7);
+        });
     }
 
     @Test
@@ -328,7 +332,9 @@ public abstract class CounterConformance extends RecipeConformance {
         for (int i = 0; i < 1_000; i++) {
             a.leased().add("key" + i, 1);
         }
-        eventually().until(() -> b.total() == 1_000);
-        assertThat(b.total("key999")).isEqualTo(1);
+        eventually().untilAsserted(() -> {
+            assertThat(b.total()).isEqualTo(1_000);
+            assertThat(b.total("key999")).isEqualTo(1);
+        });
     }
 }
