@@ -12,6 +12,7 @@ class ChildProcessTest {
 
     /** Doubles each number. */
     public static void main(String[] arguments) {
+        System.setErr(System.out); // The expected failure then reaches the log of this test instead of the console.
         ChildProcess.serve(() -> command -> 2 * Integer.parseInt(command));
     }
 
