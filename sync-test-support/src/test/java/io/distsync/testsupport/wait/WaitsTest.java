@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class WaitsTest {
 
-    /** A use of Awaitility's entry class, a method that returns its waits, or a method with the name of ours. */
+    /** A use of the class Awaitility, a method that returns a ConditionFactory, or a method named "eventually". */
     private static final Pattern OWN_WAIT = Pattern.compile(
             "org\\.awaitility\\.Awaitility\\b|ConditionFactory \\w+\\(|\\b(?!return\\b)\\w+>? eventually\\(");
 
