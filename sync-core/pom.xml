@@ -166,6 +166,8 @@
             </goals>
             <configuration>
               <skip>${lincheck.skip}</skip>
+              <!-- This execution also runs with -Dmaven.test.skip, which compiles no tests. -->
+              <failIfNoTests>false</failIfNoTests>
               <groups>${lincheck.tests}</groups>
               <includes>
                 <include>**/*LincheckTest.java</include>
