@@ -16,4 +16,15 @@ import io.distsync.version.Version;
  * @param previous the previous version of the key, or {@link Version#ABSENT} if the key did not exist
  * @param cause the kind of change
  */
-public record MapChange<V>(String key, Versioned<V> versioned, Version previous, Change.Cause cause) {}
+public record MapChange<V>(String key, Versioned<V> versioned, Version previous, Change.Cause cause) {
+
+    /**
+     * Returns whether this {@code DELETE} stands for an entry that has vanished while the listener missed changes. The entry may
+     * just as well have expired. The version of such a change orders it, but is no position in the log.
+     *
+     * @since 0.4.0
+     */
+    public boolean removalInferred() {
+        return versioned.removalInferred();
+    }
+}

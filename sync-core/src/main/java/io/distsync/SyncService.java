@@ -468,7 +468,7 @@ public final class SyncService implements AutoCloseable {
         private Duration timeout = Duration.ofSeconds(5);
         private Duration shutdownGrace = Duration.ofSeconds(10);
         private int maxConflicts = 1_000;
-        private int listenerBuffer = 1_024;
+        private int listenerBuffer;
         private TopicOptions.Retention retention = TopicOptions.defaults().retention();
         private boolean strictTypes;
         private boolean yieldBeforeParking = true;
@@ -531,7 +531,8 @@ public final class SyncService implements AutoCloseable {
 
         /**
          * Sets the number of changes by which a {@link Delivery#EVERY} listener may lag before it is reset: 256 to
-         * 1,048,576, and 1,024 by default.
+         * 1,048,576. By default, the listeners of a node share a buffer of an eighth of the heap, from 32 to 256 MiB, and a listener
+         * that overflows it continues from the store's log.
          */
         public Builder listenerBuffer(int value) {
             listenerBuffer = inRange("listenerBuffer", value, 256, 1 << 20);

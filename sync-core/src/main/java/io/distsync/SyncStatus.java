@@ -1,6 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.internal.value.DeferredValue;
 import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.List;
@@ -22,12 +23,12 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
         return topics.stream().mapToLong(TopicStatus::pendingUpdates).sum();
     }
 
-    /** Returns the number of topics that have a local view. */
+    /** Returns the number of topics that have a local view or a subscription. */
     public long followedTopics() {
         return topics.stream().filter(TopicStatus::isFollowed).count();
     }
 
-    /** Returns the topics whose local view is not current. */
+    /** Returns the topics with a local view or a subscription that is not current. */
     public List<TopicStatus> notCurrent() {
         return topics.stream()
                 .filter(topic -> topic.feed() != null && !topic.feed().isCurrent())
@@ -39,8 +40,9 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
      *
      * @param version the newest version that this service knows
      * @param value the newest known value, or {@code null}. Show it only to operators who may see values
-     * @param feed the status of the local view, or {@code null} if there is no view
-     * @param position the version that the local view has reached, or {@code null} if there is no view
+     * @param feed the worst status among the views and subscriptions, or {@code null} if there are none. A subscription is stale while
+     *     it cannot decode the newest value of an entry
+     * @param position the newest version that a view or subscription has reached, or {@code null} if there is no view
      * @param currentAsOf when the view was last known to be current, or {@code null} if the view is current, was never
      *     current or does not exist
      * @param pendingUpdates the number of writes that wait for their outcome
@@ -60,7 +62,13 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
             listeners = List.copyOf(listeners);
         }
 
-        /** Returns whether the service keeps a local view of the topic. */
+        /** Returns the newest known value. This call decodes a mutable value, so a status costs nothing for values that nobody reads. */
+        @Override
+        public @Nullable Object value() {
+            return DeferredValue.resolve(value);
+        }
+
+        /** Returns whether the service has a view of the topic or of one of its entries, or a subscription to it. */
         public boolean isFollowed() {
             return feed != null;
         }

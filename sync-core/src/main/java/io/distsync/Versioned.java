@@ -10,4 +10,15 @@ import io.distsync.version.Version;
  *     no delete is known
  * @param present whether the value is stored
  */
-public record Versioned<T>(T value, Version version, boolean present) {}
+public record Versioned<T>(T value, Version version, boolean present) {
+
+    /**
+     * Returns whether the entry is absent although the node has not seen its removal. A listener receives such a state if the entry
+     * has vanished while the history was lost or trimmed. The entry was then either deleted or has expired, at an unknown time.
+     *
+     * @since 0.4.0
+     */
+    public boolean removalInferred() {
+        return !present && version.link() == 0;
+    }
+}

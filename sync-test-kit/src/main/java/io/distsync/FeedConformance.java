@@ -362,8 +362,10 @@ abstract class FeedConformance {
             nodes().heal(node);
             awaitCurrent(handle);
             assertThat(handle.get()).isEqualTo(Counter.of(5));
-            eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(5)));
-            assertThat(listener.resets()).isEmpty();
+            eventually()
+                    .untilAsserted(() -> assertThat(listener.resets())
+                            .extracting(reset -> reset.current().value())
+                            .containsExactly(Counter.of(5)));
         }
     }
 }

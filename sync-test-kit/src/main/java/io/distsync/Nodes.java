@@ -21,6 +21,8 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.codec.Codec;
+import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
@@ -194,6 +197,23 @@ public final class Nodes implements AutoCloseable {
             commit(topic, List.of(), mutations);
             written += size;
         }
+    }
+
+    /** Writes the entries {@code prefix + i} for {@code i} below the count directly to the store, in large commits. */
+    void fill(Topic<Counter> topic, String prefix, int count) {
+        for (int from = 0; from < count; from += Limits.MAX_MUTATIONS) {
+            commit(
+                    topic,
+                    List.of(),
+                    IntStream.range(from, Math.min(count, from + Limits.MAX_MUTATIONS))
+                            .mapToObj(i -> Mutation.put(prefix + i, payload(topic, Counter.of(i))))
+                            .toArray(Mutation[]::new));
+        }
+    }
+
+    /** Returns the memory budget of a node, whose limits a test may lower. */
+    MemoryBudget budgetOf(SyncService node) {
+        return MemoryBudget.of(node.backend().unwrap());
     }
 
     /** Stores arbitrary bytes under a key and returns the new version. */

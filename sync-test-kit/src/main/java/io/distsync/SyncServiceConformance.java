@@ -174,6 +174,24 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Large maps and bursts")
+    class Bursts extends BurstConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Gaps in the history")
+    class Gaps extends GapConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Types")
     class Types extends TypeConformance {
         @Override

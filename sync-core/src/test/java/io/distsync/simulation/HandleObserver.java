@@ -65,9 +65,8 @@ final class HandleObserver extends Observer implements SyncListenerCallbacks<Val
         onCall(() -> {
             note("is reset from %s to %s", from, current.version());
             ledger.checkIsStored(node, key, current);
-            if (key.isEmpty()) {
-                checkResetIsNeeded(from, Math.min(world.sizes.listenerBuffer(), world.sizes.retention()));
-            }
+            int buffer = world.sizes.listenerBuffer();
+            checkResetIsNeeded(from, buffer == 0 ? world.sizes.retention() : Math.min(buffer, world.sizes.retention()));
             delivered = current;
         });
     }

@@ -78,8 +78,10 @@ final class MapObserver extends Observer {
         public void onReset(Version from, Version to) {
             onCall(() -> {
                 note("is reset from %s to %s", from, to);
-                // Each change of the feed's state also takes a place in the buffer, and a slow listener collects many.
-                if (!isSlow()) {
+                if (world.sizes.listenerBuffer() == 0) {
+                    checkResetIsNeeded(from, world.sizes.retention());
+                } else if (!isSlow()) {
+                    // Each change of the feed's state also takes a place in the buffer, and a slow listener collects many.
                     checkResetIsNeeded(from, Math.min(world.sizes.listenerBuffer() / 4, world.sizes.retention()));
                 }
                 awaitsSnapshot = true;
@@ -145,7 +147,9 @@ final class MapObserver extends Observer {
         String key = change.key();
         Version version = versionOf(change);
         ledger.checkIsStored(node, key, change.versioned());
-        if (!inferred) {
+        boolean isGuess = inferred && change.cause() == Change.Cause.DELETE && stored(key, version) == null;
+        check(change.removalInferred() == isGuess, "F35", "is misled about the removal of '%s'", key);
+        if (!isGuess) {
             Change stored = stored(key, version);
             check(stored != null && stored.cause() == change.cause(), "S11", "receives a wrong cause for '%s'", key);
         }
@@ -163,18 +167,10 @@ final class MapObserver extends Observer {
         }
     }
 
-    /** A load starts again if the changes during that load overflow a buffer, so such a view may have to wait for the rest. */
     @Override
     void checkHasReached(Version head) {
-        boolean loadFitsBuffers =
-                world.sizes.paddingBytes() == 0 && (hasReplica || world.sizes.listenerBuffer() >= 1_024);
-        if (loadFitsBuffers) {
-            check(
-                    !hasReplica || (replica != null && replica.status().isCurrent()),
-                    "F17",
-                    "is not current on a healthy store");
-            check(isSlow() || !head.isNewerThan(position), "F1", "stays at %s on a healthy store", position);
-        }
+        check(!hasReplica || (replica != null && replica.status().isCurrent()), "F17", "is not current on a healthy store");
+        check(isSlow() || !head.isNewerThan(position), "F33", "stays at %s on a healthy store", position);
     }
 
     @Override

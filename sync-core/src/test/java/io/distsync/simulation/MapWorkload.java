@@ -95,14 +95,13 @@ final class MapWorkload extends TopicWorkload {
         return "k" + index;
     }
 
-    /** Each subscription of a map reads the log on its own, but it reads no change twice. */
+    /** The subscriptions of a node share one feed. */
     @Override
     void checkReads(SimulatedNode node, Counts counts, int changes) {
-        int subscriptions = node.link.feed(topic.name()).subscriptions();
         check(
-                counts.logChanges() <= subscriptions * changes,
+                counts.logChanges() <= changes,
                 node,
-                "the node reads more than %d changes require: %s",
+                "F32: the node reads more than %d changes require: %s",
                 changes,
                 counts);
     }

@@ -18,6 +18,7 @@ abstract class Observer {
     private final String topic;
     private final String name;
     private final boolean slow;
+    private final long epochAfterLossAtOpening;
     private @Nullable AutoCloseable handle;
     private boolean inCall;
     private boolean closed;
@@ -29,6 +30,7 @@ abstract class Observer {
         this.ledger = ledger;
         this.journal = world.store.journal(topic);
         this.slow = world.random.nextInt(3) == 0;
+        this.epochAfterLossAtOpening = world.store.epochAfterLoss();
         this.name = (slow ? "slow " : "") + kind;
         note("opens");
     }
@@ -86,8 +88,9 @@ abstract class Observer {
 
     /** Checks that a reset has a reason: the listener lags by at least this many changes, or the store has lost history. */
     final void checkResetIsNeeded(Version from, int lag) {
+        boolean wasCatchingUpWithLostCommits = slow && world.store.epochAfterLoss() > epochAfterLossAtOpening;
         check(
-                world.store.hasLostCommitsSince(from) || journal.after(from).size() >= lag,
+                wasCatchingUpWithLostCommits || world.store.hasLostCommitsSince(from) || journal.after(from).size() >= lag,
                 "F2",
                 "is reset although no change after %s is gone",
                 from);

@@ -58,7 +58,6 @@ final class SimulatedFeed {
     private boolean storePublishes;
     private boolean confirmed;
     private boolean headIsDue;
-    private Version newest = Version.ABSENT;
 
     private int opened;
     private int loads;
@@ -101,10 +100,8 @@ final class SimulatedFeed {
         world.after(world.latency(), () -> {
             if (channel == requested) {
                 storePublishes = true;
-                Version head = world.store.journal(topic).head();
                 sendInOrder(() -> {
                     confirmed = true;
-                    newest = head;
                     List.copyOf(followers).forEach(Follower::connected);
                 });
             }
@@ -128,14 +125,14 @@ final class SimulatedFeed {
             return;
         }
         if (!node.link.strikes(UNRELIABLE_FEED)) {
-            sendInOrder(() -> receive(commit));
+            sendInOrder(() -> index.deliver(commit));
             return;
         }
         int sentOn = channel;
         for (int copies = world.random.nextInt(3); copies > 0; copies--) {
             node.process.after(world.between(1, 300), () -> {
                 if (channel == sentOn && confirmed) {
-                    receive(commit);
+                    index.deliver(commit);
                 }
             });
         }
@@ -167,17 +164,6 @@ final class SimulatedFeed {
             }
         });
         node.process.after(lastArrival - world.now(), () -> inOrder.remove().run());
-    }
-
-    private void receive(List<Change> commit) {
-        boolean continues = commit.get(0).previousLink() == newest.link();
-        Version last = commit.get(commit.size() - 1).version();
-        newest = last.isNewerThan(newest) ? last : newest;
-        if (continues) {
-            index.deliver(commit);
-        } else {
-            index.deliverAfterGap(commit);
-        }
     }
 
     Page countRead(Selection selection, Page page) {

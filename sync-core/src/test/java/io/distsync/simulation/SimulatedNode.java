@@ -3,6 +3,7 @@ package io.distsync.simulation;
 import io.distsync.ScheduledService;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.context.ServiceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ public final class SimulatedNode {
         this.application = application;
         process = new SimulatedProcess(world.time, world.random);
         link = new SimulatedLink(world, this, process);
+        MemoryBudget.of(link).setLimit(world.sizes.budgetBytes());
         Retention retention = Retention.changes(world.sizes.retention());
         service = ScheduledService.create(
                 link,

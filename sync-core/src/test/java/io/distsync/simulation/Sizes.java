@@ -8,7 +8,8 @@ import java.util.random.RandomGenerator;
  *
  * @param nodes the number of nodes at the start
  * @param latencyMillis the longest time of a message in one direction
- * @param listenerBuffer the number of changes by which a listener may lag
+ * @param listenerBuffer the number of changes by which a listener may lag, or 0 if it uses the budget and the log
+ * @param budgetBytes the memory budget of a node
  * @param retention the number of changes in a log
  * @param entries the number of keys of the map
  * @param pageSize the number of entries or changes that one read of a subscription returns
@@ -22,6 +23,7 @@ public record Sizes(
         int nodes,
         int latencyMillis,
         int listenerBuffer,
+        int budgetBytes,
         int retention,
         int entries,
         int pageSize,
@@ -32,14 +34,15 @@ public record Sizes(
         boolean losesCommits) {
 
     /** The sizes for a test of one situation: a nearby store, and the default buffer and pages. */
-    public static final Sizes ORDINARY = new Sizes(3, 4, 1_024, Limits.MAX_MUTATIONS, 0, 256, 0, 0, 0, 0, false);
+    public static final Sizes ORDINARY = new Sizes(3, 4, 0, 32 << 20, Limits.MAX_MUTATIONS, 0, 256, 0, 0, 0, 0, false);
 
     static Sizes draw(RandomGenerator random) {
         int entries = oneOf(random, 20, 200, 800);
         return new Sizes(
                 random.nextInt(2, 5),
                 oneOf(random, 2, 5, 20),
-                oneOf(random, 8, 64, 1_024),
+                oneOf(random, 0, 0, 0, 8, 64, 1_024),
+                oneOf(random, 8 << 10, 256 << 10, 32 << 20),
                 oneOf(random, Limits.MAX_MUTATIONS, Limits.MAX_MUTATIONS, 4_096),
                 entries,
                 Math.max(10, entries / oneOf(random, 1, 10, 20)),

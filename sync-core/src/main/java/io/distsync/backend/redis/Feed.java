@@ -10,8 +10,6 @@ import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +47,7 @@ final class Feed {
     /** Orders the commits that pass the gate, which either of two threads may release. */
     private final Mailbox admissions = Mailbox.direct(this::recover);
 
-    private final SubscriberIndex subscribers = new SubscriberIndex();
-    private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
+    private final SubscriberIndex followers = new SubscriberIndex();
 
     /** The last head that arrived since the channel was subscribed. */
     private volatile @Nullable Version lastHead;
@@ -78,13 +75,11 @@ final class Feed {
     }
 
     void add(Follower follower, Scope scope) {
-        subscribers.add(follower, scope);
-        followers.add(follower);
+        followers.add(follower, scope);
     }
 
     boolean remove(Follower follower, Scope scope) {
-        subscribers.remove(follower, scope);
-        followers.remove(follower);
+        followers.remove(follower, scope);
         return followers.isEmpty();
     }
 
@@ -115,15 +110,12 @@ final class Feed {
         forEachFollower(attached ? Follower::connected : Follower::disconnected);
     }
 
-    /** @param inOrder whether the channel carries all commits of the topic in order */
-    void onMessage(Message message, boolean inOrder) {
+    void onMessage(Message message) {
         lastHead = message.head();
         if (message.changes().isEmpty()) {
             forEachFollower(follower -> follower.head(message.head()));
-        } else if (inOrder) {
-            subscribers.deliver(message.changes());
         } else {
-            subscribers.deliverAfterGap(message.changes());
+            followers.deliver(message.changes());
         }
     }
 
@@ -178,18 +170,12 @@ final class Feed {
 
     private void deliver(List<Change> commit) {
         Version version = commit.get(commit.size() - 1).version();
-        boolean continues;
         synchronized (this) {
-            continues = commit.get(0).previousLink() == delivered.link();
-            hasGap |= !continues;
+            hasGap |= commit.get(0).previousLink() != delivered.link();
             delivered = version.isNewerThan(delivered) ? version : delivered;
             lastHead = delivered;
         }
-        if (continues) {
-            subscribers.deliver(commit);
-        } else {
-            subscribers.deliverAfterGap(commit);
-        }
+        followers.deliver(commit);
     }
 
     /**

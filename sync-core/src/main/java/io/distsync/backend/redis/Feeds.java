@@ -317,7 +317,7 @@ final class Feeds implements Server.Listener {
                 && !message.head().isAbsent()
                 && broadcaster.brings(feed.topic);
         if (!expectsBroadcast) {
-            feed.onMessage(message, broadcaster == null);
+            feed.onMessage(message);
             return;
         }
         feed.release(message.head());

@@ -19,14 +19,15 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
 
 /**
  * The base class of a backend. It validates every call, rejects calls after {@link #close()}, and creates and closes a
- * {@link Follower} for each subscription.
+ * {@link Follower} for each topic with subscriptions.
  *
  * <p>A subclass implements the six abstract methods. They receive only valid arguments, may run on several threads at
  * once, and must not block. A call that started before {@code close()} may still reach them afterwards. If a method that
@@ -44,7 +45,7 @@ public abstract class AbstractSyncBackend implements SyncBackend {
 
     private final BackendInfo info;
     private final Scheduler scheduler;
-    private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
+    private final Map<String, FollowedTopic> followed = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -72,11 +73,23 @@ public abstract class AbstractSyncBackend implements SyncBackend {
 
     /**
      * Implements {@link #follow}: adds a new follower to the feed of its topic and starts it. {@link Follower} has an
-     * example.
+     * example. The subscriptions to a topic share one follower, so the scope is always {@link Scope#log()}. A topic can briefly have
+     * two followers, because a new one may be attached before its predecessor is removed.
      *
      * @return the action that removes the follower from the feed; it runs at most once, before the follower is closed
      */
     protected abstract Runnable attach(String topic, Scope scope, Follower follower);
+
+    /**
+     * Announces a subscription before it reads anything. A backend that can {@linkplain Follower#skip skip commits} learns the keys
+     * of interest here. By default, this method does nothing.
+     *
+     * @return the action that runs once when the subscription is closed
+     * @since 0.4.0
+     */
+    protected Runnable onSubscribe(String topic, Scope scope) {
+        return () -> {};
+    }
 
     /** Releases the resources of the backend. This method runs once, after the followers are closed, and may block. */
     protected abstract void doClose();
@@ -92,6 +105,25 @@ public abstract class AbstractSyncBackend implements SyncBackend {
      */
     protected <R> CompletionStage<R> readForFollower(Supplier<CompletionStage<R>> read) {
         return read.get();
+    }
+
+    /**
+     * Reads a page of a snapshot for a follower. Unlike {@link #read}, this method may end a range before its limit, as long as the
+     * page has an entry. A backend overrides it to bound the bytes of a reply.
+     *
+     * @since 0.4.0
+     */
+    protected CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
+        return readForFollower(() -> read(topic, selection));
+    }
+
+    /**
+     * Reads a page of the log for a follower. A backend overrides this method to bound the bytes of a reply.
+     *
+     * @since 0.4.0
+     */
+    protected CompletionStage<History> readLogPage(String topic, Version after, int limit) {
+        return readForFollower(() -> history(topic, after, limit));
     }
 
     /**
@@ -169,32 +201,64 @@ public abstract class AbstractSyncBackend implements SyncBackend {
 
     @Override
     public final Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        Follower follower = new Follower(
-                Limits.checkTopic(topic),
-                requireNonNull(after, "after"),
-                requireNonNull(scope, "scope"),
-                requireNonNull(listener, "listener"),
-                selection -> readForFollower(() -> read(topic, selection)),
-                (position, limit) -> readForFollower(() -> history(topic, position, limit)),
-                scheduler);
-        followers.add(follower); // before the check, so that a concurrent close() cannot miss the follower
-        if (isClosed()) {
-            followers.remove(follower);
-            throw new ServiceClosedException("the backend is closed; topic '" + topic + "' cannot be followed");
-        }
-        Runnable detach = attach(topic, scope, follower);
-        return () -> {
-            if (followers.remove(follower)) {
-                detach.run();
+        Limits.checkTopic(topic);
+        requireNonNull(after, "after");
+        requireNonNull(scope, "scope");
+        requireNonNull(listener, "listener");
+        FollowedTopic shared = followed.compute(topic, (name, present) -> {
+            FollowedTopic retained = present == null ? new FollowedTopic(newFollower(topic)) : present;
+            retained.subscriptions++;
+            return retained;
+        });
+        try {
+            if (isClosed()) { // after the registration, so that a concurrent close() cannot miss the follower
+                throw new ServiceClosedException("the backend is closed; topic '" + topic + "' cannot be followed");
             }
-            follower.close();
+            return subscribe(topic, shared, after, scope, listener);
+        } catch (RuntimeException e) {
+            release(topic, shared);
+            throw e;
+        }
+    }
+
+    private Follower newFollower(String topic) {
+        return new Follower(
+                topic,
+                selection -> readSnapshotPage(topic, selection),
+                (position, limit) -> readLogPage(topic, position, limit),
+                scheduler,
+                MemoryBudget.of(this),
+                Limits.MAX_PAGE);
+    }
+
+    private Subscription subscribe(
+            String topic, FollowedTopic shared, Version after, Scope scope, ChangeListener listener) {
+        if (shared.attached.compareAndSet(false, true)) {
+            shared.detach = attach(topic, Scope.log(), shared.follower);
+        }
+        Runnable onEnd = onSubscribe(topic, scope);
+        Subscription subscription = shared.follower.subscribe(after, scope, listener);
+        AtomicBoolean open = new AtomicBoolean(true);
+        return () -> {
+            subscription.close();
+            if (open.compareAndSet(true, false)) {
+                onEnd.run();
+                release(topic, shared);
+            }
         };
+    }
+
+    private void release(String topic, FollowedTopic shared) {
+        if (followed.computeIfPresent(topic, (name, same) -> --same.subscriptions == 0 ? null : same) == null) {
+            shared.detach.run();
+            shared.follower.close();
+        }
     }
 
     @Override
     public final void close() {
         if (closed.compareAndSet(false, true)) {
-            followers.forEach(Follower::close);
+            followed.values().forEach(topic -> topic.follower.close());
             doClose();
         }
     }
@@ -237,5 +301,18 @@ public abstract class AbstractSyncBackend implements SyncBackend {
 
     private static <R> CompletionStage<R> failedAsClosed() {
         return failedFuture(new ServiceClosedException("the backend is closed"));
+    }
+
+    /** The follower of a topic, with the number of its subscriptions. */
+    private static final class FollowedTopic {
+
+        final Follower follower;
+        final AtomicBoolean attached = new AtomicBoolean();
+        volatile Runnable detach = () -> {};
+        int subscriptions; // guarded by the map
+
+        FollowedTopic(Follower follower) {
+            this.follower = follower;
+        }
     }
 }

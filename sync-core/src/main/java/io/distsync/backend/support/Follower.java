@@ -8,25 +8,31 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TopicName;
 import io.distsync.time.Scheduler;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one subscription. A follower combines an unreliable feed with reads of the state and the log, and calls a {@link
- * ChangeListener} as its contract requires, for every scope and start position. It reads the snapshot, drops duplicates,
- * fills gaps from the log, and resets the listener if the log was trimmed or rewound.
+ * Drives the subscriptions of one node to one topic. A follower combines an unreliable feed with reads of the state and the log, and
+ * calls each {@link ChangeListener} as its contract requires, for every scope and start position. It reads the snapshots, drops
+ * duplicates, fills gaps from the log once for all subscriptions, and resets the listeners if the log was trimmed or rewound.
  *
- * <p>{@link AbstractSyncBackend} creates and closes the followers. A backend attaches each one to its feed:
+ * <p>{@link AbstractSyncBackend} creates a follower for the first subscription to a topic, and closes it after the last one. A backend
+ * attaches each follower to its feed:
  *
  * <pre>{@code
  * protected Runnable attach(String topic, Scope scope, Follower follower) {
@@ -46,30 +52,29 @@ import org.jspecify.annotations.Nullable;
  *   <li>The feed loses or regains its connection: {@link #disconnected()} and {@link #connected()}.
  * </ul>
  *
- * <p>The listener assumes {@link FeedState#RESYNCING} until it receives another state. The state is {@code CURRENT} while
- * the feed is attached, the snapshot has been delivered and no read is pending. A read that fails or takes more than 30
+ * <p>A listener assumes {@link FeedState#RESYNCING} until it receives another state. The state is {@code CURRENT} while
+ * the feed is attached, the snapshot has been delivered and no change is known to be missing. A read that fails or takes more than 30
  * seconds is retried with back-off until the subscription is closed.
  *
  * <p>Any thread may call any method at any time, also from a callback. Only {@link #close()} blocks. A follower has no
- * thread: it calls the listener on the thread that reports an event or completes a read, unless another thread is already
- * doing so. If reads complete immediately, the listener is therefore current when {@code connected()} and {@code start()}
+ * thread: it calls the listeners on the thread that reports an event or completes a read, unless another thread is already
+ * doing so. If reads complete immediately, a listener is therefore current when {@code connected()} and {@code start()}
  * have returned.
  */
 public final class Follower implements Subscription {
 
     /*
-     * Threads. Each public method posts an event to the mailbox, and only events access the protocol. No lock is held during
-     * a callback.
+     * Threads. Each public method posts an event to the mailbox, and only events access the feed and the watchers.
      *
      * An event consists of steps. A step can cause further steps, such as a read or its immediate reply. These run after
      * that step but within the same event. Nothing recurses, and the feed state is reported once per event, so a gap that is
      * filled immediately never shows as RESYNCING.
      */
 
-    private static final int PAGE_SIZE = 256;
+    private static final int PAGE_SIZE = Limits.MAX_PAGE;
 
     /** Beyond this number of queued events, commits are dropped and later read from the log. */
-    private static final int MAX_QUEUED_EVENTS = 1_024;
+    private static final int MAX_QUEUED_EVENTS = 16_384;
 
     /** Reads a page of the topic's state, like {@link io.distsync.backend.SyncBackend#read}. */
     @FunctionalInterface
@@ -87,11 +92,17 @@ public final class Follower implements Subscription {
         CompletionStage<History> history(Version after, int limit);
     }
 
-    private final Version startPosition;
-    private final ChangeListener listener;
-    private final SubscriptionProtocol protocol;
+    private final Watchers watchers = new Watchers();
+    private final SharedFeed feed;
+    private final Scheduler scheduler;
     private final Mailbox mailbox;
     private final Queue<Runnable> steps = new ArrayDeque<>(2);
+    private final Set<GuardedListener> listeners = ConcurrentHashMap.newKeySet(1);
+
+    /** The watchers that wait for {@link #start()}, or {@code null} after that call. */
+    private @Nullable List<Watcher> unstarted = new ArrayList<>(1);
+
+    private boolean hasSkipped;
     private volatile boolean closed;
     private volatile boolean overflowed;
 
@@ -99,7 +110,7 @@ public final class Follower implements Subscription {
     private @Nullable Thread eventThread;
 
     /**
-     * Creates a follower that reads nothing before {@link #start()}.
+     * Creates a follower with one subscription. It reads nothing before {@link #start()}.
      *
      * @param topic the topic name for log lines
      * @param after the start position, as passed to {@link io.distsync.backend.SyncBackend#follow}
@@ -113,28 +124,52 @@ public final class Follower implements Subscription {
             StateReader state,
             LogReader history,
             Scheduler scheduler) {
-        this(topic, after, scope, listener, state, history, scheduler, PAGE_SIZE);
+        this(topic, state, history, scheduler, new MemoryBudget(), PAGE_SIZE);
+        var unused = subscribe(after, scope, listener);
     }
 
-    Follower(
-            String topic,
-            Version after,
-            Scope scope,
-            ChangeListener listener,
-            StateReader state,
-            LogReader history,
-            Scheduler scheduler,
-            int pageSize) {
-        var source = new SubscriptionProtocol.Source(Text.printable(TopicName.given(topic)), state, history, pageSize);
-        this.startPosition = Objects.requireNonNull(after, "after");
-        this.listener = listener;
-        this.protocol = new SubscriptionProtocol(source, scope, listener, this::addStep, scheduler);
-        this.mailbox = Mailbox.direct(protocol::recover);
+    /** Creates a follower without subscriptions. */
+    Follower(String topic, StateReader state, LogReader history, Scheduler scheduler, MemoryBudget budget, int pageSize) {
+        var source = new SharedFeed.Source(Text.printable(TopicName.given(topic)), state, history, pageSize);
+        this.feed = new SharedFeed(source, watchers, this::addStep, scheduler, budget);
+        this.scheduler = scheduler;
+        this.mailbox = Mailbox.direct(feed::recover);
     }
 
-    /** Reads the snapshot or the log, as the scope and the start position require. Further calls have no effect. */
+    /** Adds a subscription. Closing it waits for a callback that is running on another thread. */
+    Subscription subscribe(Version after, Scope scope, ChangeListener listener) {
+        GuardedListener guarded = new GuardedListener(feed.source().topic(), listener);
+        Watcher watcher = new Watcher(
+                feed,
+                Objects.requireNonNull(after, "after"),
+                Objects.requireNonNull(scope, "scope"),
+                guarded,
+                this::post,
+                scheduler,
+                watchers::update);
+        listeners.add(guarded);
+        post(() -> {
+            if (unstarted == null) {
+                watchers.add(watcher);
+            } else {
+                unstarted.add(watcher);
+            }
+        });
+        return () -> {
+            guarded.mute();
+            if (listeners.remove(guarded)) {
+                post(watcher::close);
+            }
+        };
+    }
+
+    /** Reads the snapshot or the log, as each subscription requires. Further calls have no effect. */
     public void start() {
-        post(() -> protocol.start(startPosition));
+        post(() -> {
+            List<Watcher> due = Objects.requireNonNullElse(unstarted, List.of());
+            unstarted = null;
+            due.stream().filter(watcher -> watcher.phase() != Watcher.Phase.CLOSED).forEach(watchers::add);
+        });
     }
 
     /**
@@ -142,25 +177,49 @@ public final class Follower implements Subscription {
      * call before {@link #start()} saves that read for a snapshot of one page.
      */
     public void connected() {
-        post(protocol::connected);
+        post(() -> {
+            if (feed.state() == FeedState.STALE) {
+                watchers.reportState(FeedState.RESYNCING); // announces the missed changes, even if they can be read at once
+            }
+            feed.connected();
+            watchers.retryNow();
+        });
     }
 
-    /** Reports that the feed is detached. The listener receives {@link FeedState#STALE}. */
+    /** Reports that the feed is detached. The listeners receive {@link FeedState#STALE}. */
     public void disconnected() {
-        post(protocol::disconnected);
+        post(feed::disconnected);
     }
 
     /** Reports a head that the topic had before this call. The follower reads the log if its position differs. */
     public void head(Version head) {
-        post(() -> protocol.sequencer().head(head));
+        post(() -> {
+            if (watchers.isAnyWaiting()) {
+                feed.sequencer().readLog(); // The position of such a watcher may be lost.
+            } else {
+                feed.sequencer().head(head);
+            }
+        });
+    }
+
+    /**
+     * Reports commits that changed no key of any subscription, so that the follower need not read them. A backend may call this method
+     * only while all subscriptions have a {@link Scope.Keys}; see {@link AbstractSyncBackend#onSubscribe}.
+     *
+     * @param previousLink the {@link Change#previousLink()} of the first change
+     * @param head the version of the last change
+     * @since 0.4.0
+     */
+    public void skip(long previousLink, Version head) {
+        post(() -> {
+            hasSkipped = true;
+            feed.skip(previousLink, head);
+        });
     }
 
     /**
      * Accepts changes from the feed: a commit, part of a commit or several commits, in any order and any number of times.
      * The caller must not modify the list afterwards.
-     *
-     * <p>{@link Scope.Keys} is stricter. The changes of one commit that are in scope must arrive in one call, and a commit
-     * that arrives out of order must go to {@link SubscriberIndex#deliverAfterGap} instead.
      */
     public void live(List<Change> changes) {
         if (closed) {
@@ -173,47 +232,38 @@ public final class Follower implements Subscription {
                 mailbox.exit();
             }
         } else if (mailbox.size() <= MAX_QUEUED_EVENTS) {
-            post(() -> protocol.sequencer().live(changes));
+            post(() -> accept(changes));
         } else if (!overflowed) {
             overflowed = true;
             post(() -> {
                 overflowed = false; // before the read, which must cover every commit dropped under this flag
-                protocol.sequencer().verify();
+                feed.sequencer().interrupted();
             });
         }
     }
 
     /**
-     * Returns the listener's answer to {@link ChangeListener#wantsPayloads()}.
+     * Returns whether all listeners answer {@link ChangeListener#wantsPayloads()} with true. They share the changes.
      *
      * @since 0.3.0
      */
     public boolean wantsPayloads() {
-        return listener.wantsPayloads();
-    }
-
-    /** Accepts a whole commit that does not link to the previous commit of the feed. */
-    void liveAfterGap(List<Change> commit) {
-        post(() -> protocol.sequencer().liveAfterGap(commit));
+        return listeners.stream().allMatch(GuardedListener::wantsPayloads);
     }
 
     /**
-     * Ends the subscription and waits for a callback that is running on another thread. The caller must not hold a lock
+     * Ends all subscriptions and waits for a callback that is running on another thread. The caller must not hold a lock
      * that a callback or a read needs.
      */
     @Override
     public void close() {
         closed = true;
-        protocol.mute();
-        CompletableFuture<Void> idle = new CompletableFuture<>();
+        listeners.forEach(GuardedListener::mute);
         mailbox.post(() -> {
             steps.clear();
-            protocol.cancelReads();
+            watchers.close();
+            feed.close();
         });
-        mailbox.post(() -> idle.complete(null));
-        if (eventThread != Thread.currentThread()) {
-            idle.join();
-        }
     }
 
     private void post(Runnable firstStep) {
@@ -239,17 +289,25 @@ public final class Follower implements Subscription {
     private void handleLive(List<Change> changes) {
         eventThread = Thread.currentThread();
         try {
-            protocol.sequencer().live(changes);
+            accept(changes);
         } catch (Throwable e) {
-            protocol.recover(e);
+            feed.recover(e);
         }
         finishEvent();
+    }
+
+    private void accept(List<Change> changes) {
+        if (hasSkipped && !changes.isEmpty() && !Commits.end(changes).isNewerThan(feed.sequencer().position())) {
+            watchers.onLateCommit(changes);
+        }
+        feed.sequencer().live(changes);
     }
 
     private void finishEvent() {
         do {
             runSteps();
-            protocol.reportState(); // the callback may complete a read and so add a step
+            watchers.advanceWaiting();
+            watchers.reportState(feed.state()); // a callback may complete a read and so add a step
         } while (hasSteps());
         eventThread = null;
     }
@@ -259,7 +317,7 @@ public final class Follower implements Subscription {
             try {
                 steps.remove().run();
             } catch (Throwable e) {
-                protocol.recover(e);
+                feed.recover(e);
             }
         }
     }

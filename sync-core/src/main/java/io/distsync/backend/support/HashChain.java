@@ -54,6 +54,11 @@ public final class HashChain {
         return a.link() == b.link() && a.revision() == b.revision();
     }
 
+    /** Returns whether a reader at the position has nothing more to read up to the head. */
+    static boolean hasReached(Version position, Version head) {
+        return !head.isNewerThan(position) || samePosition(head, position);
+    }
+
     private static long mix(long z) {
         long x = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         x = (x ^ (x >>> 27)) * 0x94D049BB133111EBL;

@@ -11,23 +11,13 @@ final class RecentVersions {
 
     private static final int INITIAL_SIZE = 4;
 
-    private final int maxSize;
-
     /** Pairs of revision and link. Revision 0 marks a free pair. The table grows on demand. */
     private long[] table = new long[2 * INITIAL_SIZE];
 
     private int added;
 
-    /** @param maxSize a power of two, at least 4 */
-    RecentVersions(int maxSize) {
-        if (Integer.bitCount(maxSize) != 1 || maxSize < INITIAL_SIZE) {
-            throw new IllegalArgumentException(
-                    "maxSize must be a power of two and at least " + INITIAL_SIZE + ", but is " + maxSize);
-        }
-        this.maxSize = maxSize;
-    }
-
-    void add(Version version) {
+    /** @param maxSize the number of versions up to which the cache may grow for this version, a power of two */
+    void add(Version version, int maxSize) {
         if (added < maxSize && ++added * 2 > table.length) {
             grow();
         }
@@ -54,6 +44,12 @@ final class RecentVersions {
     boolean contains(Version version) {
         int offset = offset(version.revision());
         return version.revision() != 0 && table[offset] == version.revision() && table[offset + 1] == version.link();
+    }
+
+    /** Returns whether the cache has another change with this revision. */
+    boolean contradicts(Version version) {
+        int offset = offset(version.revision());
+        return table[offset] == version.revision() && table[offset + 1] != version.link();
     }
 
     void clear() {

@@ -1,7 +1,8 @@
 package io.distsync.backend.support;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.Payload;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 /** Holds changes that arrived early, ordered by version, within a memory budget. Not thread-safe. */
 final class ReorderBuffer {
 
-    /** The approximate size of a change without its payload. */
-    private static final long OVERHEAD_BYTES = 256;
+    /** One topic takes at most this fraction of the budget, because the log has the same changes. */
+    private static final int SHARES_OF_BUDGET = 8;
 
-    /** Allocated on demand, because most subscriptions never buffer a change. */
+    /** Allocated on demand, because most feeds never buffer a change. */
     private NavigableMap<Version, Buffered> changes = Collections.emptyNavigableMap();
 
-    private final long budgetBytes;
+    private final MemoryBudget budget;
     private long usedBytes;
 
-    ReorderBuffer(long budgetBytes) {
-        this.budgetBytes = budgetBytes;
+    ReorderBuffer(MemoryBudget budget) {
+        this.budget = budget;
     }
 
-    private record Buffered(Change change, long logReadsBefore) {}
+    private record Buffered(Change change, long logReadsBefore, long bytes) {}
 
     /**
      * Adds a change. It replaces a buffered change with the same epoch and revision.
@@ -39,9 +40,13 @@ final class ReorderBuffer {
         if (changes.isEmpty()) {
             changes = new TreeMap<>();
         }
-        Buffered replaced = changes.put(change.version(), new Buffered(change, logReadsBefore));
-        usedBytes += size(change) - (replaced == null ? 0 : size(replaced.change));
-        if (usedBytes <= budgetBytes) {
+        long bytes = Commits.bytes(change);
+        Buffered replaced = changes.put(change.version(), new Buffered(change, logReadsBefore, bytes));
+        if (replaced != null) {
+            release(replaced);
+        }
+        usedBytes += bytes;
+        if (budget.charge(bytes) && usedBytes <= budget.limit() / SHARES_OF_BUDGET) {
             return true;
         }
         clear();
@@ -54,6 +59,7 @@ final class ReorderBuffer {
 
     void clear() {
         changes = Collections.emptyNavigableMap();
+        budget.refund(usedBytes);
         usedBytes = 0;
     }
 
@@ -66,7 +72,7 @@ final class ReorderBuffer {
         boolean needsVerification = false;
         while (!changes.isEmpty() && !changes.firstKey().isNewerThan(position)) {
             Buffered buffered = changes.pollFirstEntry().getValue();
-            usedBytes -= size(buffered.change);
+            release(buffered);
             needsVerification |= buffered.logReadsBefore >= logRead && !delivered.contains(buffered.change.version());
         }
         return needsVerification;
@@ -77,7 +83,7 @@ final class ReorderBuffer {
         for (Iterator<Buffered> iterator = changes.values().iterator(); iterator.hasNext(); ) {
             Buffered buffered = iterator.next();
             if (buffered.logReadsBefore < logRead) {
-                usedBytes -= size(buffered.change);
+                release(buffered);
                 iterator.remove();
             }
         }
@@ -98,9 +104,8 @@ final class ReorderBuffer {
         if (!commit.get(length - 1).endsCommit()) {
             return null;
         }
-        for (Change change : commit) {
-            changes.remove(change.version());
-            usedBytes -= size(change);
+        for (int i = 0; i < length; i++) {
+            release(changes.pollFirstEntry().getValue());
         }
         return commit;
     }
@@ -131,8 +136,8 @@ final class ReorderBuffer {
         return length;
     }
 
-    static long size(Change change) {
-        Payload payload = change.payload();
-        return OVERHEAD_BYTES + (payload == null ? 0 : Math.max(0, payload.knownSize()));
+    private void release(Buffered buffered) {
+        usedBytes -= buffered.bytes;
+        budget.refund(buffered.bytes);
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs the reads of one subscription and retries each read with back-off until it succeeds. At most one read or one
+ * Performs the reads of one feed or subscription and retries each read with back-off until it succeeds. At most one read or one
  * back-off is pending: a new one replaces the previous one, whose reply or timer is then ignored.
  */
 final class RetryingReader {

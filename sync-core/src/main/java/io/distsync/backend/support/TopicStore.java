@@ -98,6 +98,10 @@ public final class TopicStore {
     private Version horizon;
     private TopicOptions options = TopicOptions.defaults();
     private long nowMillis;
+
+    /** Whether the feed is being called. It may read this store, and such a read must not change it. */
+    private boolean publishing;
+
     private long lastUsedMillis;
 
     // TopicStores owns these flags. They save it a lookup for each commit.
@@ -341,7 +345,7 @@ public final class TopicStore {
     public Page read(Selection selection, long now) {
         advanceClock(now);
         lastUsedMillis = nowMillis;
-        if (isDue()) {
+        if (isDue() && !publishing) {
             sweep(now, MAX_SWEEP);
         }
         return selection == Selection.none() ? new Page(head(), List.of(), false) : select(selection);
@@ -764,7 +768,12 @@ public final class TopicStore {
             footprint.onAppended(outcomes);
         }
         trim(log.countExpendable(options.retention(), revision, nowMillis));
-        feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
+        publishing = true;
+        try {
+            feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
+        } finally {
+            publishing = false;
+        }
     }
 
     private void trim(int commits) {

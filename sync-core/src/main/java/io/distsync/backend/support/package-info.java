@@ -6,7 +6,7 @@
  *
  * <ul>
  *   <li>{@link AbstractSyncBackend} validates the calls and handles closing.
- *   <li>{@link Follower} implements one subscription on top of the backend's own {@code read} and {@code history}.
+ *   <li>{@link Follower} implements the subscriptions to one topic on top of the backend's own {@code read} and {@code history}.
  *   <li>{@link SubscriberIndex} routes the feed of one topic to its followers.
  * </ul>
  *

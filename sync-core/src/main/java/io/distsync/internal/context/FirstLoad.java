@@ -2,6 +2,7 @@ package io.distsync.internal.context;
 
 import io.distsync.MapReplica;
 import io.distsync.backend.BackendInfo;
+import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.log.LogEvent;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>The registration of a listener waits in the same way, because the first contents hide all earlier changes. It does not use up
  * the wait of the first read.
  */
-public final class FirstLoad {
+public final class FirstLoad implements LoadProgress {
 
     /*
      * Threads. Any thread may call any method. The monitor guards the fields that are not volatile, and is never held during
@@ -58,8 +60,8 @@ public final class FirstLoad {
     /** A listener of the library, whose registration does not wait. */
     public interface NonBlockingListener {
 
-        /** Receives the first load of the view, for which the owner of the listener may wait later. */
-        default void registered(FirstLoad load) {}
+        /** Receives the first load of the view and its delivery to this listener. The owner of the listener may wait for both. */
+        default void registered(FirstLoad load, LoadProgress delivery) {}
     }
 
     /** The reasons for a read of a view that has not loaded. */
@@ -96,7 +98,14 @@ public final class FirstLoad {
     private volatile boolean waitIsOver;
     private volatile boolean listenerWaitIsOver;
     private volatile boolean loaded;
-    private boolean closed;
+    private volatile boolean closed;
+    private volatile @Nullable RejectedException refusal;
+    private final AtomicLong steps = new AtomicLong();
+
+    /** Whether the view receives each change from now on, although its contents may still be loading. */
+    private boolean started;
+
+    private boolean hasLateListener;
     private boolean reported;
 
     /** Completes when the view has loaded or is closed. Exists only while somebody waits. */
@@ -114,6 +123,46 @@ public final class FirstLoad {
         return ((Holder) replica).firstLoad();
     }
 
+    /**
+     * Reports that the first page has arrived, so that the view receives each later change.
+     *
+     * @return whether a registration has returned before, so that its listener may have missed changes
+     */
+    public synchronized boolean started() {
+        boolean late = hasLateListener && !started;
+        started = true;
+        return late;
+    }
+
+    /** Reports that entries have arrived. */
+    public void advance(int entries) {
+        steps.addAndGet(entries);
+    }
+
+    @Override
+    public long steps() {
+        return steps.get();
+    }
+
+    @Override
+    public boolean isDone() {
+        return loaded || closed;
+    }
+
+    /** Reports that the view has given up its contents for good. Each later read fails. */
+    public void refuse(RejectedException reason) {
+        LogEvent.VIEW_REFUSED.on(log).log("Refused a view: {}", reason.getMessage());
+        synchronized (this) {
+            refusal = reason;
+            close();
+        }
+    }
+
+    /** Returns why the view was refused, or {@code null} if it was not. */
+    public @Nullable RejectedException refusal() {
+        return refusal;
+    }
+
     /** Reports that the view shows contents from the store. Further calls have no effect. */
     public synchronized void loaded() {
         if (!closed) {
@@ -129,7 +178,7 @@ public final class FirstLoad {
     }
 
     private void end() {
-        waitIsOver = true;
+        waitIsOver = refusal == null;
         if (ended != null) {
             ended.complete(null);
             ended = null;
@@ -156,7 +205,7 @@ public final class FirstLoad {
      * timeout. It fails with {@link ServiceClosedException} if the view closes first.
      */
     public <V> CompletableFuture<V> whenLoaded(V view) {
-        if (isLoaded()) {
+        if (isLoaded() && refusal == null) {
             return CompletableFuture.completedFuture(view);
         }
         CompletableFuture<V> result = new CompletableFuture<>();
@@ -165,7 +214,9 @@ public final class FirstLoad {
     }
 
     private <V> void settle(CompletableFuture<V> result, V view) {
-        if (isLoaded()) {
+        if (refusal != null) {
+            result.completeExceptionally(refusal);
+        } else if (isLoaded()) {
             result.complete(view);
         } else {
             result.completeExceptionally(
@@ -178,6 +229,11 @@ public final class FirstLoad {
         if (!waitIsOver) {
             awaitOrReport(() -> true, new Deadline());
         }
+    }
+
+    /** Waits as {@link #await()} does, but neither logs nor throws. */
+    public void awaitQuietly() {
+        var unused = block(() -> true, new Deadline());
     }
 
     /** Waits as {@link #await()} does, but only while the work that loads the view is running. */
@@ -193,9 +249,9 @@ public final class FirstLoad {
     }
 
     /** Waits until a new listener is certain to receive each later change, or logs that it starts late. */
-    public void awaitForListener(Object listener) {
+    public void awaitForListener(Object listener, LoadProgress delivery) {
         if (listener instanceof NonBlockingListener own) {
-            own.registered(this);
+            own.registered(this, delivery);
         } else {
             awaitAllForListeners(List.of(this));
         }
@@ -204,6 +260,15 @@ public final class FirstLoad {
     /** Waits for the new listeners of several views of one service within one timeout. */
     public static void awaitAllForListeners(List<FirstLoad> loads) {
         withinOneTimeout(loads, FirstLoad::awaitOrReportLateListener);
+        loads.forEach(FirstLoad::onListenerRegistered);
+    }
+
+    private synchronized void onListenerRegistered() {
+        hasLateListener |= !started;
+    }
+
+    private synchronized boolean hasStarted() {
+        return started;
     }
 
     private static void withinOneTimeout(List<FirstLoad> loads, BiConsumer<FirstLoad, Deadline> wait) {
@@ -218,6 +283,10 @@ public final class FirstLoad {
 
     private void awaitOrReport(BooleanSupplier running, Deadline deadline) {
         Reason reason = block(running, deadline);
+        RejectedException refused = refusal;
+        if (refused != null) {
+            throw new RejectedException(String.valueOf(refused.getMessage()), refused);
+        }
         if (reason != null && giveUp(reason) && isNew(new Report(LogEvent.VIEW_NOT_LOADED, reason, kind, name))) {
             LogEvent.VIEW_NOT_LOADED
                     .on(log)
@@ -236,11 +305,11 @@ public final class FirstLoad {
         if (reason.appliesToAllThreads()) {
             listenerWaitIsOver = true;
         }
-        if (isNew(new Report(LogEvent.LISTENER_STARTS_LATE, reason, kind, name))) {
+        if (!hasStarted() && isNew(new Report(LogEvent.LISTENER_STARTS_LATE, reason, kind, name))) {
             LogEvent.LISTENER_STARTS_LATE
                     .on(log)
                     .log(
-                            "A listener of {} starts when its view has loaded, and skips the changes until then: {}",
+                            "A listener of {} starts when its view has loaded, with a reset for the changes until then: {}",
                             describe(),
                             reason.explanation);
         }
@@ -252,7 +321,7 @@ public final class FirstLoad {
             return Reason.EVENT_LOOP;
         }
         CompletableFuture<Void> end = whenEnded();
-        while (!waitIsOver) {
+        while (!waitIsOver && !closed) {
             if (!running.getAsBoolean()) {
                 return Reason.NOT_RUNNING;
             }
@@ -284,7 +353,7 @@ public final class FirstLoad {
         boolean first = !waitIsOver && !reported;
         reported = true;
         if (reason.appliesToAllThreads()) {
-            waitIsOver = true;
+            waitIsOver = refusal == null;
         }
         return first;
     }

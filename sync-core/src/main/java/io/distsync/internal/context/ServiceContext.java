@@ -9,6 +9,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -33,7 +34,11 @@ public record ServiceContext(
         AdaptiveYield yielding,
         HeldTopics heldTopics) {
 
-    /** The values from {@link SyncService.Builder}. */
+    /**
+     * The values from {@link SyncService.Builder}.
+     *
+     * @param listenerBuffer the number of changes by which a listener may lag, or 0 to use the memory budget and the log
+     */
     public record Settings(
             Duration timeout,
             Duration shutdownGrace,
@@ -94,6 +99,11 @@ public record ServiceContext(
                 dispatcher,
                 AdaptiveYield.NEVER,
                 new HeldTopics());
+    }
+
+    /** Returns the budget of the node, which the service shares with its backend. */
+    public MemoryBudget memoryBudget() {
+        return MemoryBudget.of(backend.unwrap());
     }
 
     /** Returns how long closing waits for pending writes and running listeners. */

@@ -31,6 +31,7 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.view.not_loaded",
             Level.WARN,
             "a read could not wait for the first load of its view; the line gives the reason"),
+    VIEW_REFUSED("sync.view.refused", Level.ERROR, "a map is too large for the heap, so its view or subscription has ended"),
     LISTENER_STARTS_LATE(
             "sync.listener.starts_late",
             Level.INFO,
@@ -52,7 +53,11 @@ public enum LogEvent implements DocumentedLogEvent {
     LISTENER_MISSED_CHANGES(
             "sync.listener.missed_changes",
             Level.WARN,
-            "a listener of `Scope.log()` was reset, and does not implement `onReset`"),
+            "a listener has missed changes that no snapshot replaces; the line gives the reason"),
+    LISTENER_REMOVALS_INFERRED(
+            "sync.listener.removals_inferred",
+            Level.WARN,
+            "a listener has missed changes, and receives the entries that have vanished as deletes, even if they have expired"),
     LISTENER_FAILED("sync.listener.failed", Level.ERROR, "a listener threw"),
     LISTENER_ERROR_CALLBACK_FAILED("sync.listener.error_callback_failed", Level.ERROR, "its `onError` threw, too"),
     LISTENER_OUTLASTED_CLOSE(

@@ -103,26 +103,25 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     public Subscription onChange(Delivery delivery, SyncListenerCallbacks<T> callbacks) {
         Objects.requireNonNull(callbacks, "callbacks");
         requireOpen();
-        String name = callbacks.name();
-        replica.expectState(name);
-        if (delivery == Delivery.EVERY) {
-            Subscription subscription = register(replica.listeners()
-                    .addReader(start -> new EveryListener<>(
-                            replica.listeners(), start, callbacks, format.givenName(), name, context)));
-            firstLoad.awaitForListener(callbacks);
-            return subscription;
+        replica.expectState(callbacks.name());
+        StateHub<T> hub = replica.stateListeners();
+        String topic = format.givenName();
+        ListenerTask task = delivery == Delivery.EVERY
+                ? hub.addReader(cursor -> new EveryListener<>(hub, cursor, callbacks, topic, firstLoad, context))
+                : hub.addWatcher(seen -> new LatestListener<>(hub, seen, callbacks, topic, firstLoad, context));
+        Subscription subscription = register(task);
+        if (delivery == Delivery.EVERY || callbacks instanceof FirstLoad.NonBlockingListener) {
+            firstLoad.awaitForListener(callbacks, task);
         }
-        return register(replica.listeners()
-                .addWatcher(seen ->
-                        new LatestListener<>(replica.listeners(), seen, callbacks, format.givenName(), name, context)));
+        return subscription;
     }
 
     @Override
     public Flow.Publisher<Versioned<T>> publisher() {
         return subscriber -> {
             Objects.requireNonNull(subscriber, "subscriber");
-            StatePublisher<T> publisher = replica.listeners()
-                    .addReader(start -> new StatePublisher<>(replica, start, subscriber, this::end, context));
+            StatePublisher<T> publisher = replica.stateListeners()
+                    .addReader(cursor -> new StatePublisher<>(replica, cursor, subscriber, this::end, context));
             tasks.add(publisher);
             if (publisher.isClosed()) {
                 tasks.remove(publisher); // the subscriber has already cancelled
@@ -148,7 +147,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private void end(SerialTask task) {
         tasks.remove(task);
         task.close(); // first, because a running step still uses its cursor
-        replica.listeners().remove(task);
+        replica.stateListeners().remove(task);
     }
 
     @Override

@@ -72,23 +72,33 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
 
     @Override
     public Subscription onChange(MapListener<V> listener) {
+        MapListenerTask<V> task = add(listener);
+        replica.firstLoad().awaitForListener(listener, task);
+        return () -> end(task);
+    }
+
+    /** Adds a listener without waiting for the first load. */
+    MapListenerTask<V> add(MapListener<V> listener) {
         Objects.requireNonNull(listener, "listener");
         if (closedAt != null) {
             throw new ServiceClosedException("the replica is closed");
         }
-        MapListenerTask<V> task = replica.listeners().addMapListener(listener);
+        MapListenerTask<V> task = replica.mapListeners().add(listener);
         tasks.add(task);
         if (closedAt != null) {
             end(task);
         }
-        replica.firstLoad().awaitForListener(listener);
-        return () -> end(task);
+        return task;
+    }
+
+    EarlierEntries.Keys keys() {
+        return replica.keys();
     }
 
     private void end(MapListenerTask<V> task) {
         tasks.remove(task);
         task.close(); // first, because a running step still uses its cursor
-        replica.listeners().remove(task);
+        replica.mapListeners().remove(task);
     }
 
     @Override

@@ -2,69 +2,56 @@ package io.distsync.internal.read;
 
 import io.distsync.Delivery;
 import io.distsync.SyncListenerCallbacks;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the current state and then every change to one listener ({@link Delivery#EVERY}).
  *
- * <p>This task resets the listener in two cases: its cursor has overflowed, or the replica itself was reset. It then
+ * <p>This task resets the listener in two cases: neither the buffer nor the log has its next change, or the replica itself was reset. It then
  * calls {@link SyncListenerCallbacks#onReset}, which by default calls {@code onChange} with the current state. A reset
  * is the only way in which one registration receives the same version twice. Each reset is logged at {@code DEBUG}.
  */
 final class EveryListener<T> extends ListenerTask {
 
-    private final ListenerHub<T> hub;
+    private final StateHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
-    private final Broadcast.Cursor<Object> cursor;
-
-    // Accessed only by step().
-    private @Nullable ViewValue<T> initialState;
-    private Version lastDelivered;
+    private final ListenerCursor<Object> cursor;
+    private Version lastDelivered = Version.ABSENT; // accessed only by step()
 
     EveryListener(
-            ListenerHub<T> hub,
-            ListenerHub.Start<T> start,
+            StateHub<T> hub,
+            ListenerCursor<Object> cursor,
             SyncListenerCallbacks<T> callbacks,
             String topic,
-            String name,
+            FirstLoad load,
             ServiceContext context) {
-        super(topic, name, context);
+        super(topic, callbacks.name(), load, context);
         this.hub = hub;
         this.callbacks = callbacks;
-        this.cursor = start.cursor();
-        this.initialState = start.state().present() ? start.state() : null;
-        this.lastDelivered = Version.ABSENT;
+        this.cursor = cursor;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
+    @SuppressWarnings("unchecked") // all items of a StateHub<T> have the type argument T
     boolean step() {
-        ViewValue<T> initial = initialState;
-        if (initial != null) {
-            initialState = null;
-            deliverState(initial, Map.of());
-            return true;
-        }
-        if (!cursor.hasNext()) {
-            return false;
-        }
-        Object item = cursor.next();
-        if (item == null) {
-            ViewValue<T> current = hub.skipStates(cursor);
-            reset(current.version(), current, ResetCause.OVERFLOW);
-        } else if (item instanceof ViewValue<?> value) {
+        boolean isLoaded = hub.isLoaded();
+        Object item = cursor.poll(this);
+        if (item instanceof ViewValue<?> value) {
             deliverState((ViewValue<T>) value, Map.of());
-        } else if (item instanceof ListenerHub.Traced<?> traced) {
+        } else if (item instanceof StateHub.Traced<?> traced) {
             deliverState((ViewValue<T>) traced.state(), traced.headers());
-        } else if (item instanceof ListenerHub.Reset<?> reset) {
-            reset(reset.to(), (ViewValue<T>) reset.state(), ResetCause.HISTORY_GONE);
-        } else {
-            report(((ListenerHub.Failure) item).reason());
+        } else if (item instanceof StateHub.Reset<?> reset) {
+            reset((StateHub.Reset<T>) reset);
+        } else if (item instanceof StateHub.Failure failure) {
+            report(failure.reason());
         }
-        return true;
+        if (isLoaded && !isDone()) {
+            markLoaded();
+        }
+        return item != null;
     }
 
     private void deliverState(ViewValue<T> state, Map<String, String> headers) {
@@ -72,10 +59,15 @@ final class EveryListener<T> extends ListenerTask {
         deliver(headers, () -> callbacks.onChange(state.read()));
     }
 
-    private void reset(Version to, ViewValue<T> current, ResetCause cause) {
+    private void reset(StateHub.Reset<T> reset) {
         Version from = lastDelivered;
+        ViewValue<T> current = reset.state();
+        Version to = reset.cause() == ResetCause.OVERFLOW ? current.version() : reset.position();
         lastDelivered = current.version();
-        recordReset(from, to, cause);
+        recordReset(from, to, reset.cause());
+        if (reset.cause() == ResetCause.LATE_START) {
+            reportMissedChanges(from, to, reset.cause());
+        }
         deliver(Map.of(), () -> callbacks.onReset(from, to, current.read()));
     }
 

@@ -2,6 +2,7 @@ package io.distsync.internal.read;
 
 import io.distsync.Delivery;
 import io.distsync.SyncListenerCallbacks;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
 
@@ -11,7 +12,7 @@ import io.distsync.version.Version;
  */
 final class LatestListener<T> extends ListenerTask {
 
-    private final ListenerHub<T> hub;
+    private final StateHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
 
     // Written only by step().
@@ -19,13 +20,13 @@ final class LatestListener<T> extends ListenerTask {
     private long reportedFailures;
 
     LatestListener(
-            ListenerHub<T> hub,
-            ListenerHub.Latest<T> initial,
+            StateHub<T> hub,
+            StateHub.Latest<T> initial,
             SyncListenerCallbacks<T> callbacks,
             String topic,
-            String name,
+            FirstLoad load,
             ServiceContext context) {
-        super(topic, name, context);
+        super(topic, callbacks.name(), load, context);
         this.hub = hub;
         this.callbacks = callbacks;
         this.lastDelivered =
@@ -35,7 +36,8 @@ final class LatestListener<T> extends ListenerTask {
 
     @Override
     boolean step() {
-        ListenerHub.Latest<T> latest = hub.latest();
+        boolean isLoaded = hub.isLoaded();
+        StateHub.Latest<T> latest = hub.latest();
         Throwable failure = latest.failure();
         if (latest.failures() != reportedFailures) {
             reportedFailures = latest.failures();
@@ -44,12 +46,15 @@ final class LatestListener<T> extends ListenerTask {
                 return true;
             }
         }
-        if (latest.state().version().equals(lastDelivered)) {
-            return false;
+        boolean changed = !latest.state().version().equals(lastDelivered);
+        if (changed) {
+            lastDelivered = latest.state().version();
+            deliver(latest.headers(), () -> callbacks.onChange(latest.state().read()));
         }
-        lastDelivered = latest.state().version();
-        deliver(latest.headers(), () -> callbacks.onChange(latest.state().read()));
-        return true;
+        if (isLoaded && !isDone()) {
+            markLoaded();
+        }
+        return changed;
     }
 
     @Override
@@ -59,7 +64,7 @@ final class LatestListener<T> extends ListenerTask {
 
     @Override
     long lag() {
-        ListenerHub.Latest<T> latest = hub.latest();
+        StateHub.Latest<T> latest = hub.latest();
         return latest.state().version().equals(lastDelivered) && latest.failures() == reportedFailures ? 0 : 1;
     }
 

@@ -5,6 +5,8 @@ import io.distsync.SyncListenerCallbacks;
 import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.LoadProgress;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
@@ -16,13 +18,14 @@ import org.slf4j.LoggerFactory;
  * The base class of tasks that call an application's listener. It catches exceptions, counts calls, and logs resets.
  * {@link SyncListenerCallbacks} lists the reasons why a listener can receive the same state twice.
  */
-abstract class ListenerTask extends SerialTask {
+abstract class ListenerTask extends SerialTask implements LoadProgress {
 
     /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
     private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
 
     private final String topic;
     private final String name;
+    private final FirstLoad load;
     private final SyncMetrics metrics;
     private final SyncTracing tracing;
 
@@ -30,11 +33,13 @@ abstract class ListenerTask extends SerialTask {
     private long delivered;
     private long failed;
     private long resets;
+    private volatile boolean loaded;
 
-    ListenerTask(String topic, String name, ServiceContext context) {
+    ListenerTask(String topic, String name, FirstLoad load, ServiceContext context) {
         super(context.dispatcher(), context.shutdownGrace());
         this.topic = topic;
         this.name = name;
+        this.load = load;
         this.metrics = context.metrics();
         this.tracing = context.tracing();
     }
@@ -45,6 +50,21 @@ abstract class ListenerTask extends SerialTask {
 
     /** Passes an error to the listener. An exception from this method is only logged. */
     abstract void onError(Throwable error);
+
+    /** Reports that the listener has received the contents of the first load. */
+    final void markLoaded() {
+        loaded = true;
+    }
+
+    @Override
+    public final boolean isDone() {
+        return loaded || isClosed();
+    }
+
+    @Override
+    public final long steps() {
+        return load.steps() + delivered + failed;
+    }
 
     /** Calls the listener in the tracing context of the change's headers; see {@link SyncTracing#deliver}. */
     final void deliver(Map<String, String> headers, SyncTracing.Call call) {
@@ -91,12 +111,23 @@ abstract class ListenerTask extends SerialTask {
                 .on(log)
                 .log(
                         "Topic '{}': listener {} has missed the changes after {} up to {} because {}. Implement "
-                                + "MapListener.onReset, or follow Scope.entries() to receive the current entries",
+                                + "onReset to handle such a gap",
                         topic,
                         name,
                         from,
                         to,
                         cause.description());
+    }
+
+    final void reportInferredRemovals(long count) {
+        LogEvent.LISTENER_REMOVALS_INFERRED
+                .on(log)
+                .log(
+                        "Topic '{}': listener {} has missed the removal of {} entries, and receives a DELETE for each, even if it"
+                                + " has expired. MapChange.removalInferred() identifies these changes",
+                        topic,
+                        name,
+                        count);
     }
 
     final SyncStatus.ListenerStatus status() {

@@ -3,13 +3,16 @@ package io.distsync.internal.read;
 import io.distsync.MapListener;
 import io.distsync.SyncStatus;
 import io.distsync.backend.Change;
-import io.distsync.backend.ChangeListener;
-import io.distsync.backend.Entry;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
+import io.distsync.error.RejectedException;
+import io.distsync.error.SkippedChangesException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.backend.feed.MergingListener;
+import io.distsync.internal.concurrent.SharedQueue;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -19,37 +22,46 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A map subscription without a replica. It decodes the feed and passes the result to one {@link MapListenerTask}. */
-final class MapFollower<V> implements ChangeListener, Subscription, ListenerHolder {
+/**
+ * A map subscription that no replica can serve, because it has a start position, follows keys or the log, or takes the store's
+ * snapshot with its lease ids. It decodes the feed and passes the result to one {@link MapListenerTask}.
+ */
+final class MapFollower<V> implements MergingListener, ListenerCursor.Source<MapItem<V>>, Subscription, ListenerHolder {
 
     /*
      * Threads. The backend calls the ChangeListener methods one at a time. The monitor orders these calls with the
      * listener's recovery from an overflow.
      *
-     * Overflow. Without a replica, the missed changes cannot be rebuilt from memory, so this class subscribes again to
-     * get a snapshot. The log scope has no snapshot. Its listener receives the missed range and continues at the
-     * current position. The application can read that range with a new subscription.
+     * Resets of a slow listener. The load stays current until the listener has passed it, so the traffic during a load never starts
+     * another one. Later, this class subscribes again to get a snapshot. The log scope has no snapshot. Its listener receives the
+     * missed range and continues at the current position.
      */
 
     private final TopicFormat<V> format;
     private final ServiceContext context;
+    private final Scope scope;
     private final Consumer<AutoCloseable> onClose;
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
     private final PayloadDemand demand;
     private final FirstLoad firstLoad;
-    private List<MapItem.Stored<V>> snapshotEntries = new ArrayList<>();
-    private List<Throwable> snapshotErrors = new ArrayList<>(0);
-    private Set<String> undecodableKeys = new HashSet<>(0);
-    private @Nullable Version snapshotHead;
-    private final Scope scope;
+    private final ViewStatus status;
+    private final ViewSize size;
+    private final Set<String> undecodableKeys = new HashSet<>(0);
+    private @Nullable Load<V> load;
     private Version position;
+    private FeedState feedState = FeedState.RESYNCING;
     private @Nullable Subscription subscription;
+
+    /** Whether the caller of {@link #start} waits to learn of a gap, because the listener cannot. */
+    private boolean callerAwaitsGap;
+
+    private @Nullable SkippedChangesException gap;
+    private boolean ended;
     private boolean closed;
 
     MapFollower(
@@ -65,98 +77,126 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         this.position = after;
         this.onClose = onClose;
         this.demand = listener instanceof PayloadDemand own ? own : () -> false;
-        this.items = new Broadcast<>(context.settings().listenerBuffer());
-        Broadcast.Cursor<MapItem<V>> cursor = items.cursor();
-        this.task = new MapListenerTask<>(
-                format,
-                scope,
-                Objects.requireNonNull(listener, "listener"),
-                List.of(),
-                cursor,
-                after,
-                this::recoverFromOverflow,
-                context);
-        items.addReader(task, cursor);
         this.firstLoad = new FirstLoad(context, "topic", format.givenName());
+        this.status = new ViewStatus(context);
+        this.size = new ViewSize(context);
+        this.items = new Broadcast<>(context);
+        var cursor = new ListenerCursor<>(format.topic().name(), this, List.of(), after, items.cursor(), context);
+        this.task = new MapListenerTask<>(format, scope, after, listener, cursor, firstLoad, context);
+        this.callerAwaitsGap =
+                task.earlierEntries() != null && !MapListenerForm.of(listener).learnsOfGaps();
+        items.add(task, cursor.inBuffer());
         if (listener instanceof FirstLoad.NonBlockingListener own) {
-            own.registered(firstLoad);
+            own.registered(firstLoad, task);
         }
     }
 
+    @Nullable
+    EarlierEntries earlierEntries() {
+        return task.earlierEntries();
+    }
+
+    /** @throws SkippedChangesException if the log lacks the position, and no method of the listener could report that */
     void start(Version after) {
-        Subscription started = context.backend().follow(format.topic().name(), after, scope, this);
-        boolean alreadyClosed;
-        synchronized (this) {
-            subscription = started;
-            alreadyClosed = closed;
-        }
-        if (alreadyClosed) {
-            started.close();
+        boolean waits = callerAwaitsGap;
+        subscribe(after);
+        if (waits) {
+            firstLoad.awaitQuietly();
+            synchronized (this) {
+                callerAwaitsGap = false;
+                if (gap != null) {
+                    throw gap;
+                }
+            }
         }
     }
 
-    private List<MapItem<V>> recoverFromOverflow(Broadcast.Cursor<MapItem<V>> cursor, Version lastDelivered) {
-        Subscription toClose;
-        MapItem<V> reset;
+    private void subscribe(Version after) {
+        Subscription started = context.backend().follow(format.topic().name(), after, scope, this);
         synchronized (this) {
-            cursor.skip();
-            reset = new MapItem.Reset<>(lastDelivered, position, ResetCause.OVERFLOW);
-            if (scope instanceof Scope.Log) {
-                return List.of(reset);
+            if (!ended) {
+                subscription = started;
+                return;
             }
-            toClose = subscription;
+        }
+        started.close();
+    }
+
+    /** Must not run under the monitor, because it waits for a callback. */
+    private void unsubscribe() {
+        Subscription current;
+        synchronized (this) {
+            current = subscription;
             subscription = null;
         }
-        if (toClose != null) {
-            toClose.close();
+        if (current != null) {
+            current.close();
         }
-        synchronized (this) {
-            cursor.skip();
-            clearSnapshot();
-        }
-        start(Version.ABSENT);
-        return List.of(reset);
     }
+
+    // Called by the subscription.
 
     @Override
     public synchronized void onSnapshot(Page page) {
-        if (snapshotHead == null) {
-            snapshotHead = page.head(); // The feed continues from the head of the first page.
-        }
-        for (Entry entry : page.entries()) {
-            try {
-                snapshotEntries.add(new MapItem.Stored<>(
-                        entry.key(), ViewValue.of(format, entry.payload(), entry.version()), entry.leaseId()));
-            } catch (UndecodableStateException e) {
-                undecodableKeys.add(entry.key());
-                MapItem.Failed.add(snapshotErrors, report(entry.key(), entry.version(), e));
-            }
-        }
-        if (page.more()) {
+        if (ended) {
             return;
         }
-        position = snapshotHead;
-        if (!snapshotErrors.isEmpty()) {
-            items.append(new MapItem.Failed<>(snapshotErrors));
+        Load<V> pending = load;
+        if (pending == null || pending.isComplete()) {
+            pending = new Load<>(format, page.head());
+            load = pending;
+            position = page.head();
+            items.append(pending.snapshot(), Broadcast.SIGNAL_BYTES);
+            firstLoad.started();
         }
-        items.publish(new MapItem.Snapshot<>(snapshotEntries, undecodableKeys, position));
-        clearSnapshot();
-        firstLoad.loaded();
-    }
-
-    private void clearSnapshot() {
-        snapshotHead = null;
-        undecodableKeys = new HashSet<>(0);
-        snapshotEntries = new ArrayList<>();
-        snapshotErrors = new ArrayList<>(0);
+        pending.add(page, this::report);
+        firstLoad.advance(page.entries().size());
+        int entries = pending.entries().size();
+        page.entries().forEach(entry -> size.add(entry.key(), entry.payload(), entries));
+        RejectedException refusal = size.refusal(format.givenName(), entries);
+        if (refusal == null) {
+            completeIfDue(pending);
+        } else {
+            refuse(refusal);
+        }
     }
 
     @Override
     public synchronized void onChanges(List<Change> changes) {
-        position = changes.get(changes.size() - 1).version();
-        MapItem.Changes.append(
-                items, format, changes, (change, reason) -> report(change.key(), change.version(), reason));
-        items.publish();
+        if (ended) {
+            return;
+        }
+        position = Commits.end(changes);
+        if (!undecodableKeys.isEmpty()) {
+            changes.forEach(change -> undecodableKeys.remove(change.key()));
+        }
+        MapItem.Changes.decode(format, changes, (change, reason) -> {
+                    undecodableKeys.add(change.key());
+                    var unused = report(change.key(), change.version(), reason);
+                })
+                .publish(items, changes);
+        Load<V> pending = load;
+        if (pending != null) {
+            pending.apply(changes, (key, version, reason) -> reason); // already reported
+            completeIfDue(pending);
+        } else if (callerAwaitsGap) {
+            confirmPosition();
+        }
+        updateStatus();
+    }
+
+    private void completeIfDue(Load<V> pending) {
+        if (pending.tryComplete()) {
+            undecodableKeys.clear();
+            undecodableKeys.addAll(pending.undecodable());
+            MapItem.Loaded.publish(items, pending.entries().size());
+            firstLoad.loaded();
+        }
+    }
+
+    private void confirmPosition() {
+        callerAwaitsGap = false;
+        firstLoad.loaded();
     }
 
     private Throwable report(String key, Version version, UndecodableStateException reason) {
@@ -165,18 +205,122 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
 
     @Override
     public synchronized void onReset(Version from, Version to) {
-        clearSnapshot();
-        items.publish(new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE));
+        if (callerAwaitsGap) {
+            gap = new SkippedChangesException(from, to);
+            ended = true;
+            firstLoad.close();
+        } else if (!ended) {
+            dropLoad();
+            position = to;
+            items.publish(new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE, hasSnapshots()));
+        }
     }
 
     @Override
     public synchronized void onState(FeedState state) {
+        if (ended) {
+            return;
+        }
+        feedState = state;
         items.publish(new MapItem.State<>(state));
+        updateStatus();
+        if (callerAwaitsGap && state == FeedState.CURRENT) {
+            confirmPosition();
+        }
     }
 
     @Override
     public boolean wantsPayloads() {
         return demand.wantsPayloads();
+    }
+
+    private void refuse(RejectedException refusal) {
+        dropLoad();
+        onState(FeedState.STALE);
+        ended = true;
+        firstLoad.refuse(refusal);
+        items.publish(new MapItem.Refused<>(refusal));
+        context.dispatcher().execute(this::unsubscribe);
+    }
+
+    private void dropLoad() {
+        if (load != null) {
+            load.abandon();
+            load = null;
+        }
+    }
+
+    private void updateStatus() {
+        boolean incomplete = !undecodableKeys.isEmpty() || task.mayKeepRemovedEntries();
+        var unused = status.change(feedState == FeedState.CURRENT && incomplete ? FeedState.STALE : feedState);
+    }
+
+    private boolean hasSnapshots() {
+        return !(scope instanceof Scope.Log);
+    }
+
+    // Called by the listener's task.
+
+    @Override
+    public synchronized ListenerCursor.End<MapItem<V>> skip(SharedQueue<MapItem<V>>.Cursor cursor) {
+        cursor.skip();
+        return new ListenerCursor.End<>(position, statusItems());
+    }
+
+    @Override
+    public List<MapItem<V>> reset(SharedQueue<MapItem<V>>.Cursor cursor, Version from) {
+        List<MapItem<V>> replacement = new ArrayList<>();
+        synchronized (this) {
+            cursor.skip();
+            replacement.add(new MapItem.Reset<>(from, position, ResetCause.OVERFLOW, hasSnapshots()));
+            if (load != null) {
+                replacement.add(load.snapshot());
+            }
+            if (load != null || !hasSnapshots() || ended) {
+                replacement.addAll(statusItems());
+                return replacement;
+            }
+        }
+        unsubscribe();
+        synchronized (this) {
+            cursor.skip();
+            dropLoad();
+            onState(FeedState.RESYNCING);
+        }
+        subscribe(Version.ABSENT);
+        return replacement;
+    }
+
+    private List<MapItem<V>> statusItems() {
+        MapItem<V> state = new MapItem.State<>(feedState);
+        return load != null && load.isComplete() ? List.of(new MapItem.Loaded<>(), state) : List.of(state);
+    }
+
+    @Override
+    public List<MapItem<V>> itemsOf(List<Change> commit) {
+        List<Change> changes = scope instanceof Scope.Keys keys ? Commits.ofKeys(commit, keys.keys()) : commit;
+        return changes.isEmpty() ? List.of() : List.of(MapItem.Changes.decode(format, changes, (change, reported) -> {}));
+    }
+
+    @Override
+    public Version positionAfter(MapItem<V> item, Version before) {
+        if (item instanceof MapItem.Loaded) {
+            releaseLoad();
+        }
+        return item.positionAfter(before);
+    }
+
+    private synchronized void releaseLoad() {
+        if (load != null && load.isComplete()) {
+            load = null;
+        }
+    }
+
+    // Called by the views of the topic.
+
+    synchronized ViewReport report() {
+        updateStatus();
+        return status.report(position);
     }
 
     @Override
@@ -186,20 +330,19 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
 
     @Override
     public void close() {
-        Subscription toClose;
         synchronized (this) {
             if (closed) {
                 return;
             }
             closed = true;
-            toClose = subscription;
-            subscription = null;
+            ended = true;
         }
-        if (toClose != null) {
-            toClose.close();
-        }
+        unsubscribe();
         firstLoad.close();
-        task.close();
+        task.close(); // first, because a running step still uses its cursor
+        synchronized (this) {
+            items.remove(task);
+        }
         onClose.accept(this);
     }
 }

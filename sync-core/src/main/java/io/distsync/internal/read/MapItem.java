@@ -2,12 +2,10 @@ package io.distsync.internal.read;
 
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
-import io.distsync.MapListener;
 import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.context.TopicFormat;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +14,13 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** An event for a {@link MapListener}. */
+/** An event for a {@link io.distsync.MapListener}. */
 sealed interface MapItem<V> {
+
+    /** Returns the position of a listener after this item; see {@link ListenerCursor.Source#positionAfter}. */
+    default Version positionAfter(Version before) {
+        return before;
+    }
 
     /** An entry of a snapshot. */
     record Stored<V>(
@@ -36,25 +39,86 @@ sealed interface MapItem<V> {
         }
     }
 
-    /** The entries in scope, and the keys of those that exist but are missing from the list. */
-    record Snapshot<V>(List<Stored<V>> entries, Set<String> undecodableKeys, Version head) implements MapItem<V> {}
+    /**
+     * The entries of a snapshot, in any order.
+     *
+     * @param undecodableKeys the keys of the entries that exist but are missing from the list
+     * @param missingSince the versions of the changes during the load that have removed an entry or made it undecodable
+     * @param errors some of the decoding failures
+     */
+    record Entries<V>(
+            List<Stored<V>> stored, Set<String> undecodableKeys, Map<String, Version> missingSince, List<Throwable> errors) {}
 
-    /** The changes of one commit, with the first non-empty headers among them. */
-    record Changes<V>(List<Changed<V>> changes, Map<String, String> headers) implements MapItem<V> {
+    /** The entries of a snapshot, which may still be loading. Any thread may read them. */
+    final class Contents<V> {
 
-        /**
-         * Decodes a commit and appends it to a stream. Decoding failures precede the decoded changes.
-         *
-         * @param skipped receives each change that cannot be decoded
-         */
-        static <V> void append(
-                Broadcast<MapItem<V>> stream,
-                TopicFormat<V> format,
-                List<Change> changes,
-                BiConsumer<Change, UndecodableStateException> skipped) {
-            List<Changed<V>> decoded = new ArrayList<>(changes.size());
+        private volatile @Nullable Entries<V> entries;
+        private volatile boolean pending = true;
+
+        void complete(Entries<V> loaded) {
+            entries = loaded;
+            pending = false;
+        }
+
+        void abandon() {
+            pending = false;
+        }
+
+        boolean isPending() {
+            return pending;
+        }
+
+        /** Returns {@code null} if the load is pending or was abandoned. */
+        @Nullable
+        Entries<V> entries() {
+            return entries;
+        }
+    }
+
+    /** The entries in scope, which include every change up to the head. The changes after the head follow. */
+    record Snapshot<V>(Version head, Contents<V> contents) implements MapItem<V> {
+
+        static <V> Snapshot<V> of(Version head, Entries<V> entries) {
+            Contents<V> contents = new Contents<>();
+            contents.complete(entries);
+            return new Snapshot<>(head, contents);
+        }
+
+        @Override
+        public Version positionAfter(Version before) {
+            return contents.entries() == null && !contents.isPending() ? Version.ABSENT : head;
+        }
+    }
+
+    /** Follows a snapshot and the changes during its load. */
+    record Loaded<V>() implements MapItem<V> {
+
+        /** The list of a snapshot takes this much for each entry, while it waits in the buffer. */
+        private static final long BYTES_PER_ENTRY = 32;
+
+        static <V> void publish(Broadcast<MapItem<V>> stream, int entries) {
+            stream.append(new Loaded<>(), Broadcast.SIGNAL_BYTES + BYTES_PER_ENTRY * entries);
+            stream.publish();
+        }
+    }
+
+    /**
+     * The changes of one commit, with the first non-empty headers among them.
+     *
+     * @param failures the errors of the changes that cannot be decoded
+     * @param end the version of the last change
+     */
+    record Changes<V>(List<Changed<V>> changes, List<Throwable> failures, Map<String, String> headers, Version end)
+            implements MapItem<V> {
+
+        /** @param skipped receives each change that cannot be decoded */
+        static <V> Changes<V> decode(
+                TopicFormat<V> format, List<Change> commit, BiConsumer<Change, UndecodableStateException> skipped) {
+            List<Changed<V>> decoded = new ArrayList<>(commit.size());
             List<Throwable> failures = new ArrayList<>(0);
-            for (Change change : changes) {
+            Map<String, String> headers = Map.of();
+            for (Change change : commit) {
+                headers = headers.isEmpty() ? change.headers() : headers;
                 try {
                     decoded.add(new Changed<>(
                             change.key(), ViewValue.of(format, change), change.previous(), change.cause()));
@@ -63,37 +127,40 @@ sealed interface MapItem<V> {
                     failures.add(TopicFormat.at(change.version(), e));
                 }
             }
-            if (!failures.isEmpty()) {
-                stream.append(new Failed<>(failures));
-            }
-            if (!decoded.isEmpty()) {
-                stream.append(new Changes<>(decoded, headers(changes)));
-            }
+            return new Changes<>(
+                    decoded,
+                    failures.isEmpty() ? List.of() : failures,
+                    headers,
+                    commit.get(commit.size() - 1).version());
         }
 
-        private static Map<String, String> headers(List<Change> changes) {
-            for (int i = 0; i < changes.size(); i++) {
-                Map<String, String> headers = changes.get(i).headers();
-                if (!headers.isEmpty()) {
-                    return headers;
-                }
+        /** Publishes this item, which holds the given commit. */
+        void publish(Broadcast<MapItem<V>> stream, List<Change> commit) {
+            long bytes = Broadcast.FAILURE_BYTES * failures.size();
+            for (int i = 0; i < commit.size(); i++) {
+                bytes += stream.bytesOf(commit.get(i));
             }
-            return Map.of();
+            stream.append(this, bytes);
+            stream.publish();
+        }
+
+        @Override
+        public Version positionAfter(Version before) {
+            return end;
         }
     }
 
-    record Reset<V>(Version from, Version to, ResetCause cause) implements MapItem<V> {}
+    /** @param precedesSnapshot whether a snapshot follows; otherwise the changes continue after {@code to} */
+    record Reset<V>(Version from, Version to, ResetCause cause, boolean precedesSnapshot) implements MapItem<V> {
+
+        @Override
+        public Version positionAfter(Version before) {
+            return precedesSnapshot ? Version.ABSENT : to;
+        }
+    }
 
     record State<V>(FeedState state) implements MapItem<V> {}
 
-    /** The decoding failures of one commit or snapshot. */
-    record Failed<V>(List<Throwable> reasons) implements MapItem<V> {
-
-        /** Adds a reason, up to the maximum size of a commit. The limit bounds the memory for a large snapshot. */
-        static void add(List<Throwable> reasons, Throwable reason) {
-            if (reasons.size() < Limits.MAX_MUTATIONS) {
-                reasons.add(reason);
-            }
-        }
-    }
+    /** The refusal of a map that is too large. No item follows. */
+    record Refused<V>(Throwable reason) implements MapItem<V> {}
 }

@@ -1,15 +1,20 @@
 package io.distsync.internal.read;
 
 import io.distsync.Delivery;
+import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.SyncTracing;
+import io.distsync.backend.Change;
+import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
+import io.distsync.error.SkippedChangesException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -19,97 +24,110 @@ import org.jspecify.annotations.Nullable;
 final class MapListenerTask<V> extends ListenerTask {
 
     private final MapListener<V> listener;
-    private final Broadcast.Cursor<MapItem<V>> cursor;
-    private final OverflowHandler<V> overflowHandler;
-    private final ArrayDeque<MapItem<V>> pending; // delivered before the next item of the stream
+    private final ListenerCursor<MapItem<V>> cursor;
     private final @Nullable DeliveredEntries<V> delivered; // only for a listener without onSnapshot
+
+    /** Only for a resumed listener of all entries that does not handle resets, and only until its first reset. */
+    private @Nullable EarlierEntries earlier;
+
+    private volatile boolean mayKeepRemovedEntries;
+    private MapItem.@Nullable Snapshot<V> awaited;
+    private boolean skipsChanges;
     private boolean mustReportReset;
-    private Version lastDelivered;
+    private FeedState state = FeedState.RESYNCING;
 
-    /** Recovers a listener whose cursor has overflowed. */
-    interface OverflowHandler<V> {
-
-        /** Moves the cursor to the end of the stream and returns the items that replace the missed items. */
-        List<MapItem<V>> recover(Broadcast.Cursor<MapItem<V>> cursor, Version lastDelivered);
-    }
-
-    /** @param pending the items to deliver before the stream */
+    /** @param after the position from which the subscription resumes, or {@link Version#ABSENT} */
     MapListenerTask(
             TopicFormat<V> format,
             Scope scope,
-            MapListener<V> listener,
-            List<MapItem<V>> pending,
-            Broadcast.Cursor<MapItem<V>> cursor,
             Version after,
-            OverflowHandler<V> overflowHandler,
+            MapListener<V> listener,
+            ListenerCursor<MapItem<V>> cursor,
+            FirstLoad load,
             ServiceContext context) {
         super(
                 format.givenName(),
                 listener instanceof MethodListener<V> method
                         ? method.name()
                         : listener.getClass().getName(),
+                load,
                 context);
         this.listener = listener;
-        this.pending = new ArrayDeque<>(pending);
         this.cursor = cursor;
-        this.lastDelivered = after;
-        this.overflowHandler = overflowHandler;
+        MapListenerForm form = MapListenerForm.of(listener);
         boolean hasSnapshots = !(scope instanceof Scope.Log);
-        this.delivered = hasSnapshots && !overrides(listener, "onSnapshot", List.class, Version.class)
-                ? new DeliveredEntries<>(format)
-                : null;
-        this.mustReportReset = !hasSnapshots && !overrides(listener, "onReset", Version.class, Version.class);
+        this.delivered = hasSnapshots && !form.takesSnapshots() ? new DeliveredEntries<>(format) : null;
+        this.mustReportReset = !hasSnapshots && !form.takesResets();
+        if (delivered != null && !after.isAbsent()) {
+            if (scope instanceof Scope.Keys keys) {
+                delivered.assume(keys.keys());
+            } else if (!form.takesResets()) {
+                earlier = new EarlierEntries();
+            }
+        }
     }
 
-    private static boolean overrides(MapListener<?> listener, String method, Class<?>... parameters) {
-        if (listener instanceof MethodListener) {
-            return false;
-        }
-        try {
-            Class<?> type = listener.getClass();
-            return !type.isSynthetic() && type.getMethod(method, parameters).getDeclaringClass() != MapListener.class;
-        } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
-            return true;
-        }
+    /** Returns the entries whose keys the caller must provide, if there are any. Valid before the first item. */
+    @Nullable
+    EarlierEntries earlierEntries() {
+        return earlier;
+    }
+
+    /** Returns whether the listener has missed removals that no callback could name. */
+    boolean mayKeepRemovedEntries() {
+        return mayKeepRemovedEntries;
     }
 
     @Override
     boolean step() {
-        MapItem<V> item = pending.poll();
-        if (item == null) {
-            if (!cursor.hasNext()) {
+        MapItem<V> item = awaited == null ? cursor.poll(this) : awaited;
+        if (item instanceof MapItem.Changes<V> commit) {
+            if (!skipsChanges) {
+                deliverCommit(commit);
+            }
+        } else if (item instanceof MapItem.Snapshot<V> snapshot) {
+            awaited = snapshot.contents().isPending() ? snapshot : null;
+            if (awaited != null) {
                 return false;
             }
-            item = cursor.next();
+            deliverSnapshot(snapshot.contents().entries(), snapshot.head());
+        } else if (item instanceof MapItem.Reset<V> reset) {
+            deliverReset(reset);
+        } else if (item instanceof MapItem.State<V> next && next.state() != state) {
+            state = next.state();
+            deliverSignal(() -> listener.onState(next.state()));
+        } else if (item instanceof MapItem.Loaded) {
+            markLoaded();
+        } else if (item instanceof MapItem.Refused<V> refused) {
+            report(refused.reason());
         }
-        if (item == null) {
-            pending.addAll(overflowHandler.recover(cursor, lastDelivered));
-        } else {
-            deliverItem(item);
-        }
-        return true;
+        return item != null;
     }
 
-    private void deliverItem(MapItem<V> item) {
-        if (item instanceof MapItem.Changes<V> changes) {
-            List<MapItem.Changed<V>> list = changes.changes();
-            lastDelivered = list.get(list.size() - 1).value().version();
-            deliverChanges(delivered == null ? list : delivered.newAmong(list), changes.headers());
-        } else if (item instanceof MapItem.Snapshot<V> snapshot) {
-            lastDelivered = snapshot.head();
-            deliverSnapshot(snapshot);
-        } else if (item instanceof MapItem.Reset<V> reset) {
-            recordReset(reset.from(), reset.to(), reset.cause());
-            if (mustReportReset) {
-                mustReportReset = false;
-                reportMissedChanges(reset.from(), reset.to(), reset.cause());
+    private void deliverCommit(MapItem.Changes<V> commit) {
+        commit.failures().forEach(this::report);
+        if (delivered != null) {
+            delivered.apply(commit.changes());
+            if (earlier != null) {
+                earlier.onDelivered(commit.changes(), delivered);
             }
-            deliverSignal(() -> listener.onReset(reset.from(), reset.to()));
-        } else if (item instanceof MapItem.State<V> state) {
-            deliverSignal(() -> listener.onState(state.state()));
-        } else if (item instanceof MapItem.Failed<V> failed) {
-            failed.reasons().forEach(this::report);
         }
+        deliverChanges(commit.changes(), commit.headers());
+    }
+
+    private void deliverReset(MapItem.Reset<V> reset) {
+        recordReset(reset.from(), reset.to(), reset.cause());
+        if (mustReportReset || reset.cause() == ResetCause.LATE_START) {
+            mustReportReset = false;
+            reportMissedChanges(reset.from(), reset.to(), reset.cause());
+        }
+        if (earlier != null && delivered != null && !earlier.areAmong(delivered, reset.from())) {
+            mayKeepRemovedEntries = true;
+            reportMissedChanges(reset.from(), reset.to(), reset.cause());
+            report(new SkippedChangesException(reset.from(), reset.to()));
+        }
+        earlier = null;
+        deliverSignal(() -> listener.onReset(reset.from(), reset.to()));
     }
 
     private void deliverSignal(SyncTracing.Call call) {
@@ -118,14 +136,31 @@ final class MapListenerTask<V> extends ListenerTask {
         }
     }
 
-    private void deliverSnapshot(MapItem.Snapshot<V> snapshot) {
-        if (delivered == null) {
-            deliver(
-                    Map.of(),
-                    () -> listener.onSnapshot(read(snapshot.entries(), MapItem.Stored::read), snapshot.head()));
-        } else {
-            deliverChanges(delivered.changesTo(snapshot), Map.of());
+    /** @param entries {@code null} if a reset has ended the load; its changes then have no entries to apply to */
+    private void deliverSnapshot(MapItem.@Nullable Entries<V> entries, Version head) {
+        skipsChanges = entries == null;
+        if (entries == null) {
+            cursor.losePosition();
+            return;
         }
+        entries.errors().forEach(this::report);
+        if (delivered == null) {
+            deliver(Map.of(), () -> listener.onSnapshot(inKeyOrder(entries), head));
+            return;
+        }
+        List<MapItem.Changed<V>> changes = delivered.changesTo(entries, head);
+        long removals =
+                changes.stream().filter(change -> change.cause() == Change.Cause.DELETE).count();
+        if (removals > 0) {
+            reportInferredRemovals(removals);
+        }
+        deliverChanges(changes, Map.of());
+    }
+
+    private List<MapEntry<V>> inKeyOrder(MapItem.Entries<V> entries) {
+        List<MapEntry<V>> list = read(entries.stored(), MapItem.Stored::read);
+        list.sort(Comparator.comparing(MapEntry::key));
+        return list;
     }
 
     private void deliverChanges(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
@@ -144,7 +179,7 @@ final class MapListenerTask<V> extends ListenerTask {
     }
 
     private void deliverTogether(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
-        if (!changes.isEmpty()) {
+        if (!changes.isEmpty() && !isClosed()) {
             deliver(headers, () -> listener.onChanges(read(changes, MapItem.Changed::read)));
         }
     }

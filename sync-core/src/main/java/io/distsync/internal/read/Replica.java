@@ -8,15 +8,19 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
+import io.distsync.error.RejectedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.context.UndecodableValues;
 import io.distsync.internal.deployment.Rewinds;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,25 +33,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The live local copy of a topic or of one entry, shared by all handles of one node. A replica owns the subscription and the lock. It
- * applies each event to the {@link ReplicaState}, publishes the result through the {@link ListenerHub}, and updates the
+ * applies each event to the {@link ReplicaState}, publishes the result through the {@link StateHub} and the {@link MapHub}, and updates the
  * {@link ViewStatus}.
  *
  * @param <T> the type of the topic's values
  */
-final class Replica<T> implements ChangeListener, LocalView {
+final class Replica<T> implements MergingListener, ReplicaState.Events<T>, LocalView {
 
     /*
      * Threads. The subscription calls the ChangeListener methods one at a time, and the pipeline calls acknowledged(). The
-     * monitor of this object guards all writes to the three parts. Handles read values and the status without a lock.
+     * monitor of this object guards all writes to these parts. Handles read values and the status without a lock.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
+    private final String key;
     private final TopicFormat<T> format;
     private final ServiceContext context;
     private final ReplicaState<T> state;
     private final ViewContents<T> contents;
-    private final ListenerHub<T> listeners;
+    private final StateHub<T> stateListeners;
+    private final MapHub<T> mapListeners;
+    private final ViewSize size;
     private final ViewStatus status;
     private final FirstLoad firstLoad;
 
@@ -68,16 +75,22 @@ final class Replica<T> implements ChangeListener, LocalView {
     private boolean wroteWhileLoading;
     private boolean closed;
 
-    /** @param keptReachable an object that must stay reachable while this replica is subscribed */
-    Replica(TopicFormat<T> format, ServiceContext context, Object keptReachable) {
+    /**
+     * @param key the key of the entry, or the empty key for the whole topic
+     * @param keptReachable an object that must stay reachable while this replica is subscribed
+     */
+    Replica(String key, TopicFormat<T> format, ServiceContext context, Object keptReachable) {
+        this.key = key;
         this.format = format;
         this.context = context;
         this.keptReachable = keptReachable;
         this.state = new ReplicaState<>(format);
         this.contents = state.contents();
-        this.listeners = new ListenerHub<>(this, state, format, context);
         this.status = new ViewStatus(context);
         this.firstLoad = new FirstLoad(context, "topic", format.givenName());
+        this.stateListeners = new StateHub<>(this, key, state, format, context);
+        this.mapListeners = new MapHub<>(this, state, format, firstLoad, context);
+        this.size = new ViewSize(context);
     }
 
     /** Shows the single state from the pipeline's cache until the first snapshot arrives. */
@@ -88,8 +101,8 @@ final class Replica<T> implements ChangeListener, LocalView {
         }
     }
 
-    /** Subscribes to one entry, or to the whole topic for the empty key, without waiting for the snapshot. */
-    void start(String key) {
+    /** Subscribes without waiting for the snapshot. */
+    void start() {
         String topic = format.topic().name();
         Subscription started = key.isEmpty()
                 ? context.backend().follow(topic, Version.ABSENT, Scope.entries(), this)
@@ -108,13 +121,11 @@ final class Replica<T> implements ChangeListener, LocalView {
     void close() {
         Subscription toClose;
         synchronized (this) {
-            if (closed) {
-                return;
-            }
             firstLoad.close();
             onState(FeedState.STALE);
             closed = true;
             toClose = subscription;
+            subscription = null;
         }
         // Outside the monitor: close() waits for a running callback, which may be waiting for the monitor.
         if (toClose != null) {
@@ -143,8 +154,12 @@ final class Replica<T> implements ChangeListener, LocalView {
         return wroteWhileLoading ? null : state.loadedVersion();
     }
 
-    ListenerHub<T> listeners() {
-        return listeners;
+    StateHub<T> stateListeners() {
+        return stateListeners;
+    }
+
+    MapHub<T> mapListeners() {
+        return mapListeners;
     }
 
     /** A handle keeps the contents, which saves one load in each read. */
@@ -157,8 +172,8 @@ final class Replica<T> implements ChangeListener, LocalView {
     }
 
     @Nullable
-    ViewValue<T> entry(String key) {
-        return contents.entry(key);
+    ViewValue<T> entry(String entryKey) {
+        return contents.entry(entryKey);
     }
 
     synchronized Map<String, ViewValue<T>> entries() {
@@ -173,9 +188,18 @@ final class Replica<T> implements ChangeListener, LocalView {
         return status.get();
     }
 
-    @Nullable
-    Instant currentAsOf() {
-        return status.currentAsOf();
+    synchronized ViewReport report() {
+        return status.report(state.position());
+    }
+
+    /** Returns the keys as the feed has delivered them. */
+    synchronized EarlierEntries.Keys keys() {
+        List<String> keys = new ArrayList<>(contents.undecodableKeys());
+        if (state.delivered().present()) {
+            keys.add("");
+        }
+        contents.forEachOfFeed((each, value) -> keys.add(each));
+        return new EarlierEntries.Keys(keys, state.position());
     }
 
     synchronized CompletableFuture<Void> whenCurrent() {
@@ -217,6 +241,9 @@ final class Replica<T> implements ChangeListener, LocalView {
             return;
         }
         synchronized (this) {
+            if (firstLoad.refusal() != null) {
+                return;
+            }
             wroteWhileLoading |= isLoading;
             for (Change change : outcomes) {
                 if (change != null) {
@@ -251,26 +278,62 @@ final class Replica<T> implements ChangeListener, LocalView {
 
     @Override
     public synchronized void onSnapshot(Page page) {
-        ReplicaState.AppliedSnapshot snapshot = state.applyPage(page, listeners);
-        if (snapshot != null) {
-            listeners.publishSnapshot(snapshot);
-            updateStatus();
-            signalAll();
+        if (closed) {
+            return;
         }
+        state.applyPage(page, this);
+        firstLoad.advance(page.entries().size());
+        int entries = state.size();
+        page.entries().forEach(entry -> size.add(entry.key(), entry.payload(), entries));
+        finishEvent();
+        signalAll();
     }
 
     @Override
     public synchronized void onChanges(List<Change> changes) {
-        if (state.applyCommit(changes, listeners)) {
-            listeners.publishStates();
+        if (closed) {
+            return;
+        }
+        if (state.applyCommit(changes, this)) {
+            stateListeners.publish();
             signalAll();
         }
-        listeners.publishCommit(changes);
-        updateStatus();
+        mapListeners.publishCommit(changes);
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            if (!change.key().isEmpty()) {
+                size.add(change.key(), change.payload(), state.size());
+            }
+        }
+        finishEvent();
+    }
+
+    private void finishEvent() {
+        RejectedException refusal = size.refusal(format.givenName(), state.size());
+        if (refusal == null) {
+            state.completeLoadIfDue(this);
+            updateStatus();
+        } else {
+            refuse(refusal);
+        }
+    }
+
+    private void refuse(RejectedException refusal) {
+        firstLoad.refuse(refusal);
+        onState(FeedState.STALE);
+        closed = true;
+        state.clear();
+        stateListeners.appendFailure(refusal, Version.ABSENT);
+        stateListeners.publish();
+        mapListeners.publishRefusal(refusal);
+        context.dispatcher().execute(this::close);
     }
 
     @Override
     public synchronized void onReset(Version from, Version to) {
+        if (closed) {
+            return;
+        }
         boolean hasData = contents.hasEntries() || !current().version().isAbsent(); // A removed topic has none.
         if (hasData && format.topic().options().idleMillis() == Long.MAX_VALUE) {
             Rewinds.onReset(context.backend(), format.topic().name(), from, to);
@@ -283,7 +346,7 @@ final class Replica<T> implements ChangeListener, LocalView {
                         format.givenName(),
                         from,
                         to);
-        listeners.publishReset(from, to);
+        mapListeners.publishReset(from, to, ResetCause.HISTORY_GONE);
     }
 
     @Override
@@ -292,6 +355,39 @@ final class Replica<T> implements ChangeListener, LocalView {
             signalAll();
             updateStatus();
         }
+    }
+
+    // Called by the state.
+
+    @Override
+    public void onStateChange(ViewValue<T> next, Change change) {
+        stateListeners.append(next, change);
+    }
+
+    @Override
+    public Throwable onUndecodable(String entryKey, Version version, UndecodableStateException reason) {
+        Throwable error = UndecodableValues.report(context, format, entryKey, version, reason);
+        if (entryKey.isEmpty()) {
+            stateListeners.appendFailure(error, version);
+        }
+        mapListeners.rememberError(entryKey, error);
+        return error;
+    }
+
+    @Override
+    public void onLoadStarted(Load<T> load, boolean afterReset) {
+        ResetCause reset = afterReset ? ResetCause.HISTORY_GONE : null;
+        if (firstLoad.started() && !load.position().isAbsent()) {
+            reset = ResetCause.LATE_START;
+            mapListeners.publishReset(Version.ABSENT, load.position(), reset);
+        }
+        stateListeners.publishLoaded(reset);
+        mapListeners.publishSnapshot(load);
+    }
+
+    @Override
+    public void onLoadCompleted(int entries) {
+        mapListeners.publishLoaded(entries);
     }
 
     /** Warns once if the topic has only entries, which a listener of the single state does not receive. */
@@ -303,7 +399,7 @@ final class Replica<T> implements ChangeListener, LocalView {
     }
 
     private void checkUse() {
-        if (uncheckedListener == null || !state.hasSnapshot()) {
+        if (uncheckedListener == null || !state.hasEntries()) {
             return;
         }
         boolean hasState = !contents.single().version().isAbsent();
@@ -326,7 +422,7 @@ final class Replica<T> implements ChangeListener, LocalView {
         checkUse();
         FeedState viewState = state.viewState();
         if (status.change(viewState)) {
-            listeners.publishViewState(viewState);
+            mapListeners.publishViewState(viewState);
         }
         if (isLoading && state.hasLoaded()) {
             isLoading = false;

@@ -8,13 +8,8 @@ import io.distsync.backend.Payload;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,27 +28,30 @@ final class ReplicaState<T> {
      */
 
     /** Receives the events that a snapshot or a commit produces. */
-    interface Events<T> {
+    interface Events<T> extends Load.Failures {
 
         /** Receives each decodable change of the single state. */
-        void onStateChange(ViewValue<T> state, Map<String, String> headers);
+        void onStateChange(ViewValue<T> state, Change change);
 
-        /** Reports a skipped value and returns the error for listeners. */
-        Throwable onUndecodable(String key, Version version, UndecodableStateException reason);
+        /** Reports that the first page has provided the single state. */
+        void onLoadStarted(Load<T> load, boolean afterReset);
+
+        /** Reports that the contents show the entries of the load. */
+        void onLoadCompleted(int entries);
     }
-
-    /** A snapshot that has been applied, with the errors of its undecodable entries. */
-    record AppliedSnapshot(Collection<Entry> entries, List<Throwable> errors, boolean afterReset) {}
-
-    /** The pages received so far. The head is that of the first page, because the feed continues from there. */
-    private record PartialSnapshot(Version head, Map<String, Entry> entries) {}
 
     private final TopicFormat<T> format;
     private final ViewContents<T> contents;
 
     private FeedState feedState = FeedState.RESYNCING;
+
+    /** The version up to which the contents show the changes of the entries. */
     private Version position = Version.ABSENT;
-    private @Nullable PartialSnapshot partialSnapshot;
+
+    /** The pending load. The contents keep their entries until it is complete, but show the single state from its first page on. */
+    private @Nullable Load<T> load;
+
+    private boolean hasEntries;
     private boolean resetting;
 
     /** The version of the single state in the first snapshot. */
@@ -76,8 +74,14 @@ final class ReplicaState<T> {
         return contents;
     }
 
-    boolean hasSnapshot() {
-        return loadedVersion != null;
+    /** Returns whether a load has provided the entries. */
+    boolean hasEntries() {
+        return hasEntries;
+    }
+
+    @Nullable
+    Load<T> load() {
+        return load;
     }
 
     @Nullable
@@ -87,11 +91,16 @@ final class ReplicaState<T> {
 
     /** Returns whether the feed has delivered a snapshot, and has then caught up or lost its connection. */
     boolean hasLoaded() {
-        return hasSnapshot() && feedState != FeedState.RESYNCING;
+        return hasEntries && feedState != FeedState.RESYNCING;
     }
 
     Version position() {
         return position;
+    }
+
+    /** Returns the version up to which the feed has delivered the changes. */
+    Version feedPosition() {
+        return load == null ? position : load.position();
     }
 
     /** Returns the last decodable single state from the feed. */
@@ -124,7 +133,7 @@ final class ReplicaState<T> {
 
     /** Applies a write of this node, unless the feed has already passed it. */
     void applyOwnWrite(Change change) {
-        if (!change.version().isNewerThan(position)) {
+        if (!change.version().isNewerThan(change.key().isEmpty() ? feedPosition() : position)) {
             return;
         }
         try {
@@ -134,23 +143,31 @@ final class ReplicaState<T> {
         }
     }
 
-    /** Collects a page, and applies the whole snapshot with its last page. Returns {@code null} for earlier pages. */
-    @Nullable
-    AppliedSnapshot applyPage(Page page, Events<T> events) {
-        PartialSnapshot snapshot =
-                partialSnapshot == null ? new PartialSnapshot(page.head(), new HashMap<>()) : partialSnapshot;
-        Map<String, Entry> entries = snapshot.entries();
-        page.entries().forEach(entry -> entries.put(entry.key(), entry));
-        if (page.more()) {
-            partialSnapshot = snapshot;
-            return null;
+    /** Adds a page to the pending load, or starts one. */
+    void applyPage(Page page, Events<T> events) {
+        Load<T> pending = load;
+        if (pending == null) {
+            pending = new Load<>(format, page.head());
+            load = pending;
+            pending.add(page, events);
+            loadSingle(page, pending.entries().get(""));
+            events.onLoadStarted(pending, resetting);
+        } else {
+            pending.add(page, events);
         }
-        partialSnapshot = null;
-        position = snapshot.head();
-        AppliedSnapshot applied = new AppliedSnapshot(entries.values(), replaceAll(entries, events), resetting);
-        resetting = false;
-        loadedVersion = loadedVersion == null ? delivered.version() : loadedVersion;
-        return applied;
+    }
+
+    /** Shows the entries of the pending load if its changes have reached the head of its last page. */
+    void completeLoadIfDue(Events<T> events) {
+        Load<T> pending = load;
+        if (pending != null && pending.tryComplete()) {
+            load = null;
+            position = pending.position();
+            contents.loadEntries(pending.entries(), pending.undecodable(), position, resetting);
+            resetting = false;
+            hasEntries = true;
+            events.onLoadCompleted(pending.entries().size());
+        }
     }
 
     /** Applies a commit from the feed. Returns whether it changed the single state. */
@@ -159,18 +176,41 @@ final class ReplicaState<T> {
         boolean singleChanged = false;
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
-            if (!change.key().isEmpty()) {
-                applyToEntry(change, events);
-            } else if (change.version().isNewerThan(receivedVersion)) {
+            if (change.key().isEmpty()) {
                 applyToSingle(change, events);
                 singleChanged = true;
+            } else if (load == null) {
+                applyToEntry(change, events);
             }
         }
-        position = changes.get(changes.size() - 1).version();
+        if (load == null) {
+            position = changes.get(changes.size() - 1).version();
+        } else {
+            load.apply(changes, (key, version, reason) -> key.isEmpty() ? reason : events.onUndecodable(key, version, reason));
+        }
         if (singleChanged) {
             showSingle(before); // only now, so that handles never read a state from the middle of a commit
         }
         return singleChanged;
+    }
+
+    /** Returns the number of entries in the pending load, or else in the contents. */
+    int size() {
+        return load == null ? contents.size() : load.entries().size();
+    }
+
+    /** Drops the entries for good. */
+    void clear() {
+        abandonLoad();
+        hasEntries = false;
+        contents.clear();
+    }
+
+    private void abandonLoad() {
+        if (load != null) {
+            load.abandon();
+            load = null;
+        }
     }
 
     /** Makes the next snapshot replace all entries, regardless of their versions. */
@@ -179,7 +219,7 @@ final class ReplicaState<T> {
             contents.expectOwnWritesInReset();
         }
         resetting = true;
-        partialSnapshot = null;
+        abandonLoad();
     }
 
     /** Applies the state of the feed, which may revert writes that the store has lost. Returns whether it changed. */
@@ -198,28 +238,10 @@ final class ReplicaState<T> {
         return true;
     }
 
-    private List<Throwable> replaceAll(Map<String, Entry> stored, Events<T> events) {
-        Map<String, ViewValue<T>> decoded = new HashMap<>();
-        Set<String> skipped = new HashSet<>(0);
-        List<Throwable> errors = new ArrayList<>(0);
-        for (Entry entry : stored.values()) {
-            try {
-                decoded.put(entry.key(), ViewValue.of(format, entry.payload(), entry.version()));
-            } catch (UndecodableStateException e) {
-                skipped.add(entry.key());
-                MapItem.Failed.add(errors, events.onUndecodable(entry.key(), entry.version(), e));
-            }
-        }
-        if (resetting) {
-            contents.reset(decoded, skipped, position, delivered);
-        } else {
-            contents.load(decoded, skipped, position);
-        }
-        loadSingle(stored.get(""), decoded.get(""));
-        return errors;
-    }
-
-    private void loadSingle(@Nullable Entry stored, @Nullable ViewValue<T> decoded) {
+    /** The empty key precedes all others, so the first page decides the single state. */
+    private void loadSingle(Page first, @Nullable ViewValue<T> decoded) {
+        Entry stored = first.entries().stream().filter(entry -> entry.key().isEmpty()).findFirst().orElse(null);
+        contents.loadSingle(decoded, stored != null, first.head(), delivered, resetting);
         receivedVersion = stored == null ? Version.ABSENT : stored.version();
         if (stored == null) {
             setDelivered(ViewValue.absent(format, Version.ABSENT), null, Map.of());
@@ -228,6 +250,7 @@ final class ReplicaState<T> {
         } else {
             setDelivered(decoded, stored.payload(), Map.of());
         }
+        loadedVersion = loadedVersion == null ? delivered.version() : loadedVersion;
     }
 
     private void applyToEntry(Change change, Events<T> events) {
@@ -243,7 +266,7 @@ final class ReplicaState<T> {
         receivedVersion = change.version();
         try {
             setDelivered(ViewValue.of(format, change), change.payload(), change.headers());
-            events.onStateChange(delivered, deliveredHeaders);
+            events.onStateChange(delivered, change);
         } catch (UndecodableStateException e) {
             events.onUndecodable("", change.version(), e);
         }

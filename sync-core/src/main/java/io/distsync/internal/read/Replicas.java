@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open replicas of one topic: that of the whole topic under the empty key, and one for each entry with a handle. */
@@ -37,6 +38,14 @@ final class Replicas<T> implements LocalView {
         } else {
             ofEntries.remove(key);
         }
+    }
+
+    void forEach(Consumer<Replica<T>> action) {
+        Replica<T> replica = ofTopic;
+        if (replica != null) {
+            action.accept(replica);
+        }
+        ofEntries.values().forEach(action);
     }
 
     boolean isEmpty() {

@@ -20,7 +20,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     private final Replica<T> replica;
     private final Flow.Subscriber<? super Versioned<T>> subscriber;
-    private final Broadcast.Cursor<Object> cursor;
+    private final ListenerCursor<Object> cursor;
     private final Consumer<SerialTask> onEnd;
     private final AtomicLong demand = new AtomicLong();
     private volatile boolean cancelled;
@@ -29,20 +29,18 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     // Accessed only by step().
     private boolean subscribed;
-    private @Nullable ViewValue<T> initialState;
     private Version lastDelivered = Version.ABSENT;
 
     StatePublisher(
             Replica<T> replica,
-            ListenerHub.Start<T> start,
+            ListenerCursor<Object> cursor,
             Flow.Subscriber<? super Versioned<T>> subscriber,
             Consumer<SerialTask> onEnd,
             ServiceContext context) {
         super(context.dispatcher(), context.shutdownGrace());
         this.replica = replica;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
-        this.cursor = start.cursor();
-        this.initialState = start.state().present() ? start.state() : null;
+        this.cursor = cursor;
         this.onEnd = onEnd;
     }
 
@@ -85,8 +83,9 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
             subscriber.onError(invalidRequest);
             return false;
         }
-        if (demand.get() > 0 && (initialState != null || cursor.hasNext())) {
-            next();
+        Object item = demand.get() > 0 ? cursor.poll(this) : null;
+        if (item != null) {
+            emit(item instanceof StateHub.Traced<?> traced ? traced.state() : item);
             return true;
         }
         if (completing) {
@@ -96,22 +95,13 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         return false;
     }
 
-    @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
-    private void next() {
-        ViewValue<T> initial = initialState;
-        Object item = initial;
-        if (initial == null) {
-            item = cursor.next();
-        }
-        initialState = null;
-        if (item instanceof ListenerHub.Traced<?> traced) {
-            item = traced.state();
-        }
+    @SuppressWarnings("unchecked") // all items of a StateHub<T> have the type argument T
+    private void emit(Object item) {
         if (item instanceof ViewValue<?> value) {
             lastDelivered = value.version();
             demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
             subscriber.onNext((Versioned<T>) value.read());
-        } else if (item instanceof ListenerHub.Failure failure) {
+        } else if (item instanceof StateHub.Failure failure) {
             end();
             subscriber.onError(failure.reason());
         } else {

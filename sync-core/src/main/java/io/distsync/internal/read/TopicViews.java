@@ -1,21 +1,21 @@
 package io.distsync.internal.read;
 
 import io.distsync.DistributedSync;
-import io.distsync.FeedStatus;
 import io.distsync.MapListener;
 import io.distsync.MapReplica;
 import io.distsync.SyncStatus;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -136,16 +136,58 @@ public final class TopicViews<T> {
     }
 
     /**
-     * Subscribes the listener to the scope, without a replica.
+     * Subscribes the listener to the scope. The listeners that receive all entries as changes share the replica and its load.
      *
      * @param group a thread-safe set that contains the subscription while it is open; see {@link #closeAll}
      */
     public Subscription follow(Scope scope, Version after, MapListener<T> listener, Set<AutoCloseable> group) {
+        Objects.requireNonNull(scope, "scope");
+        Objects.requireNonNull(listener, "listener");
+        boolean canHaveReplica = format.topic().options().logPayloads();
+        if (canHaveReplica
+                && scope instanceof Scope.Entries
+                && after.isAbsent()
+                && !MapListenerForm.of(listener).takesSnapshots()) {
+            return followReplica(listener, group);
+        }
         MapFollower<T> follower =
                 new MapFollower<>(format, context, scope, after, listener, closed -> untrack(closed, group));
+        EarlierEntries earlier = follower.earlierEntries();
         track(follower, group);
-        follower.start(after);
+        try {
+            follower.start(after);
+            if (earlier != null && canHaveReplica) {
+                return loadKeys(earlier, follower, group);
+            } else if (earlier != null) {
+                earlier.provide(EarlierEntries.Keys.UNKNOWN);
+            }
+        } catch (RuntimeException e) {
+            follower.close();
+            throw e;
+        }
         return follower;
+    }
+
+    private Subscription followReplica(MapListener<T> listener, Set<AutoCloseable> group) {
+        DefaultMapReplica<T> handle = openReplica(group);
+        MapListenerTask<T> task = handle.add(listener);
+        if (listener instanceof FirstLoad.NonBlockingListener own) {
+            own.registered(handle.firstLoad(), task);
+        }
+        return handle::close;
+    }
+
+    /** Holds the replica until it has loaded. The result ends the load and the follower. */
+    private Subscription loadKeys(EarlierEntries earlier, MapFollower<T> follower, Set<AutoCloseable> group) {
+        DefaultMapReplica<T> handle = openReplica(group);
+        var unused = handle.whenLoaded().whenComplete((loaded, failure) -> {
+            earlier.provide(failure == null ? handle.keys() : EarlierEntries.Keys.UNKNOWN);
+            handle.close();
+        });
+        return () -> {
+            handle.close();
+            follower.close();
+        };
     }
 
     private void track(AutoCloseable handle, @Nullable Set<AutoCloseable> group) {
@@ -177,7 +219,7 @@ public final class TopicViews<T> {
         synchronized (this) {
             Replica<T> replica = replicas.get(key);
             first = replica == null;
-            view = first ? new Replica<>(format, context, owner) : Objects.requireNonNull(replica);
+            view = first ? new Replica<>(key, format, context, owner) : Objects.requireNonNull(replica);
             CachedEntry known = owner.cachedState();
             if (first && key.isEmpty() && known != null) {
                 view.seed(known);
@@ -188,7 +230,7 @@ public final class TopicViews<T> {
         }
         if (first) {
             try {
-                view.start(key);
+                view.start();
             } catch (RuntimeException e) {
                 release(key, view);
                 throw e;
@@ -218,33 +260,29 @@ public final class TopicViews<T> {
      * @param head the newest version that the topic's writes have seen
      */
     public SyncStatus.TopicStatus status(Version head, int pendingUpdates) {
-        Replica<T> view = replicas.get(WHOLE_TOPIC);
-        Version version = head;
-        Object value = null;
-        FeedStatus feed = null;
-        Version position = null;
-        Instant asOf = null;
-        if (view != null) {
-            position = view.position();
-            version = position.isNewerThan(version) ? position : version;
-            value = view.current().read().value();
-            feed = view.status();
-            asOf = view.currentAsOf();
-        }
+        List<ViewReport> reports = new ArrayList<>();
+        replicas.forEach(replica -> reports.add(replica.report()));
         List<SyncStatus.ListenerStatus> listeners = new ArrayList<>();
         for (AutoCloseable each : openHandles.list()) {
             if (each instanceof ListenerHolder holder) {
                 listeners.addAll(holder.listeners());
             }
+            if (each instanceof MapFollower<?> follower) {
+                reports.add(follower.report());
+            }
         }
+        ViewReport worst = reports.stream().min(ViewReport.WORST_FIRST).orElse(null);
+        Version position =
+                reports.stream().map(ViewReport::position).max(Comparator.naturalOrder()).orElse(null);
+        Replica<T> view = replicas.get(WHOLE_TOPIC);
         return new SyncStatus.TopicStatus(
                 format.givenName(),
                 format.topic().type().getTypeName(),
-                version,
-                value,
-                feed,
+                position != null && position.isNewerThan(head) ? position : head,
+                view == null ? null : view.current().forStatus(),
+                worst == null ? null : worst.feed(),
                 position,
-                asOf,
+                worst == null ? null : worst.currentAsOf(),
                 pendingUpdates,
                 listeners);
     }

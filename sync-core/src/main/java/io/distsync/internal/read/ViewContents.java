@@ -3,12 +3,11 @@ package io.distsync.internal.read;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,7 @@ final class ViewContents<T> {
      */
 
     private final TopicFormat<T> format;
-    private final ConcurrentHashMap<String, ViewValue<T>> entries = new ConcurrentHashMap<>(0);
+    private volatile ConcurrentHashMap<String, ViewValue<T>> entries = new ConcurrentHashMap<>(0);
     private volatile ViewValue<T> single;
 
     private Version newestOwnWrite = Version.ABSENT;
@@ -74,10 +73,18 @@ final class ViewContents<T> {
         return found == null || !found.present() ? null : found;
     }
 
-    /** Returns the value that the feed has delivered for an entry other than the single state, or {@code null}. */
-    @Nullable
-    ViewValue<T> entryOfFeed(String key) {
-        return feedValues.containsKey(key) ? feedValues.get(key) : entries.get(key);
+    /** Passes on the entries as the feed has delivered them, without the single state. */
+    void forEachOfFeed(BiConsumer<String, ViewValue<T>> action) {
+        entries.forEach((key, visible) -> {
+            ViewValue<T> value = feedValues.getOrDefault(key, visible);
+            if (value.present()) {
+                action.accept(key, value);
+            }
+        });
+    }
+
+    int size() {
+        return entries.size();
     }
 
     /** Returns whether the view has entries besides the single state. */
@@ -85,9 +92,9 @@ final class ViewContents<T> {
         return !entries.isEmpty();
     }
 
-    /** Returns all entries, including the single state, ordered by key. */
+    /** Returns all entries, including the single state. */
     Map<String, ViewValue<T>> copy() {
-        Map<String, ViewValue<T>> copy = new TreeMap<>();
+        Map<String, ViewValue<T>> copy = new HashMap<>();
         if (single.present()) {
             copy.put("", single);
         }
@@ -99,11 +106,9 @@ final class ViewContents<T> {
         return copy;
     }
 
-    /** Returns the keys in order, including the empty key and those of own deletions that the feed has not delivered. */
-    Set<String> keys() {
-        Set<String> keys = new TreeSet<>(entries.keySet());
-        keys.add("");
-        return keys;
+    /** Returns the keys whose newest value cannot be decoded. */
+    Set<String> undecodableKeys() {
+        return undecodable.keySet();
     }
 
     /** Returns whether the newest value of every entry could be decoded. */
@@ -205,66 +210,59 @@ final class ViewContents<T> {
     }
 
     /**
-     * Applies the first snapshot. Own writes that are newer than the snapshot remain.
+     * Applies the single state of a snapshot. An own write remains if the snapshot cannot contain it yet.
      *
-     * @param skipped the keys of undecodable entries
+     * @param stored the value, or {@code null} if the state is absent or undecodable
+     * @param delivered the single state as the feed has delivered it before
      */
-    void load(Map<String, ViewValue<T>> stored, Set<String> skipped, Version head) {
-        entries.entrySet()
-                .removeIf(visible -> !stored.containsKey(visible.getKey())
-                        && !skipped.contains(visible.getKey())
-                        && !visible.getValue().version().isNewerThan(head));
-        if (single.present()
-                && !stored.containsKey("")
-                && !skipped.contains("")
-                && !single.version().isNewerThan(head)) {
-            single = ViewValue.absent(format, Version.ABSENT); // deleted since this node has written it
+    void loadSingle(
+            @Nullable ViewValue<T> stored, boolean exists, Version head, ViewValue<T> delivered, boolean afterReset) {
+        boolean keepsOwnWrite = single.version().isNewerThan(delivered.version())
+                && single.version().isNewerThan(lastReplacedWrite(head, afterReset));
+        undecodable.remove("");
+        if (exists && stored == null) {
+            undecodable.put("", afterReset && !keepsOwnWrite);
+        } else if (!keepsOwnWrite) {
+            single = stored == null ? ViewValue.absent(format, Version.ABSENT) : stored;
         }
-        stored.forEach(this::applyFromFeed);
-        skipped.forEach(this::markUndecodable);
     }
 
     /**
-     * Applies a snapshot after a reset. The snapshot replaces earlier values regardless of their versions, apart from the
-     * own writes that it cannot contain yet.
+     * Takes over the entries of a snapshot. They replace earlier values regardless of their versions, apart from the own writes
+     * that the snapshot cannot contain yet.
      *
-     * @param skipped the keys of undecodable entries
-     * @param delivered the single state as the feed has delivered it before the reset
+     * @param skipped the keys of undecodable entries, which keep their last good values
      */
-    void reset(Map<String, ViewValue<T>> stored, Set<String> skipped, Version head, ViewValue<T> delivered) {
-        Set<String> kept =
-                ownWritesAfter(head.isNewerThan(newestWriteBeforeReset) ? head : newestWriteBeforeReset, delivered);
-        feedValues.keySet().retainAll(kept);
-        feedValues.replaceAll((key, former) -> ViewValue.absent(format, Version.ABSENT));
-        undecodable.clear();
-        entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key) && !kept.contains(key));
-        if (!stored.containsKey("") && !skipped.contains("") && !kept.contains("")) {
-            single = ViewValue.absent(format, Version.ABSENT);
-        }
-        stored.forEach((key, value) -> {
-            if (kept.contains(key)) {
-                applyFromFeed(key, value);
-            } else {
-                show(key, value);
-            }
+    void loadEntries(
+            ConcurrentHashMap<String, ViewValue<T>> stored, Set<String> skipped, Version head, boolean afterReset) {
+        Version replaced = lastReplacedWrite(head, afterReset);
+        stored.remove("");
+        feedValues.keySet().removeIf(key -> {
+            ViewValue<T> visible = entries.get(key);
+            return visible == null || !visible.version().isNewerThan(replaced);
         });
-        skipped.forEach(key -> undecodable.put(key, !kept.contains(key)));
+        feedValues.replaceAll((key, former) -> {
+            ViewValue<T> ofFeed = stored.put(key, Objects.requireNonNull(entries.get(key)));
+            return ofFeed == null ? ViewValue.absent(format, Version.ABSENT) : ofFeed;
+        });
+        undecodable.keySet().removeIf(key -> !key.isEmpty());
+        for (String key : skipped) {
+            if (!key.isEmpty()) {
+                stored.compute(key, (same, none) -> entries.get(key));
+                undecodable.put(key, afterReset && !feedValues.containsKey(key));
+            }
+        }
+        entries = stored;
     }
 
-    /** Returns the keys that show an own write after the version, which the feed has not delivered. */
-    private Set<String> ownWritesAfter(Version version, ViewValue<T> delivered) {
-        Set<String> keys = new HashSet<>();
-        if (single.version().isNewerThan(delivered.version())
-                && single.version().isNewerThan(version)) {
-            keys.add("");
-        }
-        for (String key : feedValues.keySet()) {
-            ViewValue<T> visible = entries.get(key);
-            if (visible != null && visible.version().isNewerThan(version)) {
-                keys.add(key);
-            }
-        }
-        return keys;
+    private Version lastReplacedWrite(Version head, boolean afterReset) {
+        return afterReset && newestWriteBeforeReset.isNewerThan(head) ? newestWriteBeforeReset : head;
+    }
+
+    /** Drops the entries apart from the single state. */
+    void clear() {
+        entries = new ConcurrentHashMap<>(0);
+        feedValues.clear();
     }
 
     private void show(String key, ViewValue<T> value) {

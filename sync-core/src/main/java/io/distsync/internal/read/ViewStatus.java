@@ -3,6 +3,7 @@ package io.distsync.internal.read;
 import io.distsync.FeedStatus;
 import io.distsync.backend.FeedState;
 import io.distsync.internal.context.ServiceContext;
+import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** The status of a view, with the futures that complete when it is current. */
 final class ViewStatus {
 
-    /* Threads. Any thread may call get() and currentAsOf(). The monitor of the replica guards the rest. */
+    /* Threads. Any thread may call get(). The monitor of the view guards the rest. */
 
     private final ServiceContext context;
     private List<CompletableFuture<Void>> awaitingCurrent = List.of();
     private volatile FeedStatus status;
-    private volatile @Nullable Instant currentAsOf;
+    private @Nullable Instant currentAsOf;
 
     ViewStatus(ServiceContext context) {
         this.context = context;
@@ -28,10 +29,8 @@ final class ViewStatus {
         return status;
     }
 
-    /** Returns when the view was last current, or {@code null} if it is current or has never been current. */
-    @Nullable
-    Instant currentAsOf() {
-        return currentAsOf;
+    ViewReport report(Version position) {
+        return new ViewReport(status, position, currentAsOf);
     }
 
     /** Returns a future that completes as soon as the view is current. */

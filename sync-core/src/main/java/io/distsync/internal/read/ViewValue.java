@@ -4,6 +4,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.backend.Payload;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.value.DeferredValue;
 import io.distsync.internal.value.Mutability;
 import io.distsync.version.Version;
 import java.util.function.Supplier;
@@ -41,6 +42,17 @@ final class ViewValue<T> {
 
     static <T> ViewValue<T> absent(TopicFormat<T> format, Version version) {
         return new ViewValue<>(format.absent(version), () -> format.absent(version));
+    }
+
+    /** Returns the state of an entry that a snapshot with this head lacks. No change has a version without a link. */
+    static <T> ViewValue<T> inferredRemoval(TopicFormat<T> format, Version head) {
+        return absent(format, new Version(head.epoch(), head.revision(), 0));
+    }
+
+    /** Returns the value for the status of a topic, which decodes a mutable value only if someone asks for it. */
+    @Nullable
+    Object forStatus() {
+        return copies == null ? shared.value() : new DeferredValue(() -> read().value());
     }
 
     /** Returns the value for one reader. */

@@ -250,7 +250,7 @@ class FollowerConcurrencyTest {
         assertThat(entered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
         int reads = topic.readCount();
 
-        times(3_000, () -> follower.live(topic.commit("a")));
+        times(20_000, () -> follower.live(topic.commit("a")));
         assertThat(checker.position.revision()).isEqualTo(1);
         release.countDown();
         blocked.get(BOUND.toSeconds(), TimeUnit.SECONDS);

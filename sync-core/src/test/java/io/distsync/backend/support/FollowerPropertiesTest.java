@@ -3,9 +3,13 @@ package io.distsync.backend.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
+import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
+import io.distsync.backend.Subscription;
+import io.distsync.internal.backend.feed.MergingListener;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.time.VirtualTime;
@@ -13,66 +17,54 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a follower under random faults of the feed and the history. The listener must never see a gap or a duplicate
- * without a reset, and it must converge to the store when the faults end.
+ * Runs a follower under random faults of the feed and the history, while subscriptions of all kinds start and end. A listener must never
+ * see a gap or a duplicate without a reset, and it must converge to the store when the faults end.
  */
 class FollowerPropertiesTest {
 
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g");
-    private static final Set<String> KEYS_FOLLOWED = Set.of("a", "b", "c");
 
     @Test
-    void followerOfEntriesEndsWithTheEntriesOfTheStore() {
-        RandomTrials.run(1_000, random -> {
-            Chaos chaos = new Chaos(random, Scope.entries(), new ChainListener(false));
-            chaos.run();
-            assertThat(chaos.listener.replica).isEqualTo(chaos.topic.versions());
-        });
+    void subscriptionsThatShareAFollowerEndEqualToTheStore() {
+        RandomTrials.run(3_000, random -> new Chaos(random).run());
     }
 
-    @Test
-    void followerOfTheLogEndsWithTheLogOfTheStore() {
-        RandomTrials.run(1_000, random -> {
-            ChainListener listener = new ChainListener(true);
-            Chaos chaos = new Chaos(random, Scope.log(), listener);
-            chaos.run();
-            assertThat(listener.position).isEqualTo(chaos.topic.head());
-            assertThat(listener.sinceReset)
-                    .isEqualTo(chaos.topic
-                            .log()
-                            .subList(chaos.topic.size() - listener.sinceReset.size(), chaos.topic.size()));
-        });
-    }
+    private abstract static class CheckingListener extends RecordingListener {
 
-    @Test
-    void followerOfKeysEndsWithTheirEntriesInTheStore() {
-        RandomTrials.run(1_000, random -> {
-            Chaos chaos = new Chaos(random, Scope.keys(KEYS_FOLLOWED), new KeyListener(KEYS_FOLLOWED));
-            chaos.run();
-            Map<String, Version> expected = new TreeMap<>(chaos.topic.versions());
-            expected.keySet().retainAll(KEYS_FOLLOWED);
-            assertThat(chaos.listener.replica).isEqualTo(expected);
-        });
+        abstract void assertEqualTo(ScriptedTopic topic);
     }
 
     /** Asserts that the changes form a chain from the start, the last reset or the last snapshot. */
-    private static class ChainListener extends RecordingListener {
+    private static class ChainListener extends CheckingListener {
 
         private final boolean logOnly;
+        private final boolean merges;
         private final List<Change> sinceReset = new ArrayList<>();
         private Version position = Version.ABSENT;
         private boolean morePages;
 
-        private ChainListener(boolean logOnly) {
+        private ChainListener(boolean logOnly, boolean merges) {
             this.logOnly = logOnly;
+            this.merges = merges;
+        }
+
+        @Override
+        void assertEqualTo(ScriptedTopic topic) {
+            assertThat(position).isEqualTo(topic.head());
+            assertThat(sinceReset).isEqualTo(topic.log().subList(topic.size() - sinceReset.size(), topic.size()));
+            if (!logOnly) {
+                assertThat(replica).isEqualTo(topic.versions());
+            }
         }
 
         @Override
@@ -93,7 +85,7 @@ class FollowerPropertiesTest {
 
         @Override
         public void onChanges(List<Change> commit) {
-            assertThat(morePages).isFalse();
+            assertThat(morePages && !merges).isFalse();
             assertThat(commit).hasSize(commit.get(0).count());
             for (int i = 0; i < commit.size(); i++) {
                 assertThat(commit.get(i).index()).isEqualTo(i);
@@ -109,6 +101,7 @@ class FollowerPropertiesTest {
         @Override
         public void onReset(Version from, Version to) {
             assertThat(from).isEqualTo(position);
+            assertThat(morePages && !merges).isFalse();
             position = to;
             morePages = false;
             sinceReset.clear();
@@ -117,7 +110,7 @@ class FollowerPropertiesTest {
     }
 
     /** Asserts that versions increase and that each change names the last delivered version of its key. */
-    private static final class KeyListener extends RecordingListener {
+    private static final class KeyListener extends CheckingListener {
 
         private final Set<String> keys;
         private Version last = Version.ABSENT;
@@ -126,6 +119,13 @@ class FollowerPropertiesTest {
 
         private KeyListener(Set<String> keys) {
             this.keys = keys;
+        }
+
+        @Override
+        void assertEqualTo(ScriptedTopic topic) {
+            Map<String, Version> expected = new TreeMap<>(topic.versions());
+            expected.keySet().retainAll(keys);
+            assertThat(replica).isEqualTo(expected);
         }
 
         @Override
@@ -178,37 +178,28 @@ class FollowerPropertiesTest {
         private final ScriptedTopic topic = new ScriptedTopic();
         private final VirtualTime time = new VirtualTime();
         private final List<Runnable> network = new ArrayList<>();
-        private final RecordingListener listener;
-        private final Scope scope;
+        private final Map<CheckingListener, Subscription> open = new LinkedHashMap<>();
+        private final MemoryBudget budget = new MemoryBudget();
         private final Follower follower;
         private @Nullable AssertionError failure;
-        private Version feedPosition = Version.ABSENT;
+        private Version former = Version.ABSENT;
+        private Map<String, Version> formerEntries = Map.of();
 
-        private Chaos(RandomValues random, Scope scope, RecordingListener listener) {
+        private Chaos(RandomValues random) {
             this.random = random;
-            this.listener = listener;
-            this.scope = scope;
-            int pageSize = random.between(1, 4);
-            this.follower = new Follower(
-                    "t", begin(), scope, new FailureCapture(), topic::read, topic::history, time, pageSize);
+            sometimes(() -> budget.setLimit(random.between(1_000, 20_000)));
+            this.follower = new Follower("t", topic::read, topic::history, time, budget, random.between(1, 4));
         }
 
-        /** Returns a random start position: absent, or a former head. */
-        private Version begin() {
+        private void run() {
             times(random.below(10), this::commit);
-            Version start = random.below(3) == 0 ? topic.head() : Version.ABSENT;
-            if (!start.isAbsent()) {
-                listener.beginAt(start, topic.versions());
-            }
+            rememberPosition();
             times(random.below(10), this::commit);
             sometimes(() -> topic.rewindTo(random.below(topic.size() + 1)));
             sometimes(() -> topic.trimTo(random.below(12)));
             network.clear();
-            return start;
-        }
-
-        private void run() {
             topic.holdReads();
+            subscribe();
             if (random.below(2) == 0) {
                 follower.connected();
             }
@@ -218,21 +209,56 @@ class FollowerPropertiesTest {
             if (failure != null) {
                 throw failure;
             }
-            assertThat(listener.state()).isEqualTo(FeedState.CURRENT);
+            for (CheckingListener listener : open.keySet()) {
+                assertThat(listener.state()).isEqualTo(FeedState.CURRENT);
+                listener.assertEqualTo(topic);
+            }
+            if (open.isEmpty()) {
+                follower.close(); // Without a subscription, the follower may lack a position and buffer the feed.
+            }
+            assertThat(budget.used()).as("buffered bytes").isZero();
+        }
+
+        private void rememberPosition() {
+            former = topic.head();
+            formerEntries = topic.versions();
+        }
+
+        /** Subscribes with a snapshot, or from a former head. */
+        private void subscribe() {
+            Set<String> keys = Set.copyOf(KEYS.subList(random.below(2), random.between(2, 4)));
+            Scope scope = List.of(Scope.entries(), Scope.log(), Scope.keys(keys)).get(random.below(3));
+            boolean merges = random.below(2) == 0;
+            CheckingListener listener =
+                    scope instanceof Scope.Keys ? new KeyListener(keys) : new ChainListener(scope instanceof Scope.Log, merges);
+            Version start = random.below(3) == 0 ? former : Version.ABSENT;
+            if (!start.isAbsent()) {
+                listener.beginAt(start, formerEntries);
+            }
+            open.put(listener, follower.subscribe(start, scope, merges ? new Merging(listener) : new FailureCapture(listener)));
+        }
+
+        private void unsubscribe() {
+            if (!open.isEmpty()) {
+                Objects.requireNonNull(open.remove(open.keySet().iterator().next())).close();
+            }
         }
 
         private void step() {
-            switch (random.below(20)) {
+            switch (random.below(25)) {
                 case 0, 1, 2, 3, 4 -> commit();
                 case 5, 6, 7, 8 -> arrive(random.below(3)); // nearly in order
                 case 9 -> arrive(random.below(Math.max(1, network.size())));
                 case 10 -> lose();
-                case 11, 12, 13 -> respond();
+                case 11, 12, 13, 19, 20 -> respond();
                 case 14 -> sometimes(this::fail);
                 case 15 -> sometimes(() -> topic.rewindTo(Math.max(0, topic.size() - random.below(8))));
                 case 16 -> sometimes(topic::openEpoch);
                 case 17 -> sometimes(() -> topic.trimTo(random.below(12)));
                 case 18 -> checkHead();
+                case 21 -> subscribe();
+                case 22 -> sometimes(this::unsubscribe);
+                case 23 -> rememberPosition();
                 default -> sometimes(this::reconnect);
             }
         }
@@ -244,7 +270,7 @@ class FollowerPropertiesTest {
                 mutations[i] = (random.below(4) == 0 && topic.versions().containsKey(key) ? "-" : "") + key;
             }
             List<Change> commit = topic.commit(mutations);
-            if (scope instanceof Scope.Keys || random.below(3) > 0) {
+            if (random.below(3) > 0) {
                 send(commit);
             } else {
                 commit.forEach(change -> send(List.of(change)));
@@ -252,20 +278,7 @@ class FollowerPropertiesTest {
         }
 
         private void send(List<Change> changes) {
-            times(random.below(8) == 0 ? 2 : 1, () -> network.add(() -> feed(changes)));
-        }
-
-        /** Routes changes as a feed and its {@link SubscriberIndex} do. */
-        private void feed(List<Change> changes) {
-            if (!(scope instanceof Scope.Keys)) {
-                follower.live(changes);
-            } else if (changes.get(0).previousLink() != feedPosition.link()) {
-                follower.liveAfterGap(changes);
-            } else if (changes.stream().anyMatch(change -> KEYS_FOLLOWED.contains(change.key()))) {
-                follower.live(changes);
-            }
-            Version end = changes.get(changes.size() - 1).version();
-            feedPosition = end.isNewerThan(feedPosition) ? end : feedPosition;
+            times(random.below(8) == 0 ? 2 : 1, () -> network.add(() -> follower.live(changes)));
         }
 
         private void checkHead() {
@@ -291,7 +304,7 @@ class FollowerPropertiesTest {
             } else if (random.below(3) == 0) {
                 topic.evaluateNext();
             } else {
-                topic.completeNext();
+                topic.completeAt(random.below(topic.pendingReads()));
             }
         }
 
@@ -323,7 +336,6 @@ class FollowerPropertiesTest {
                     time.advanceToNextTask();
                 }
             }
-            follower.close();
         }
 
         private void sometimes(Runnable action) {
@@ -338,8 +350,21 @@ class FollowerPropertiesTest {
             }
         }
 
+        private final class Merging extends FailureCapture implements MergingListener {
+
+            Merging(RecordingListener listener) {
+                super(listener);
+            }
+        }
+
         /** Keeps the first failed assertion, because a follower catches the exceptions of its listener. */
-        private final class FailureCapture implements io.distsync.backend.ChangeListener {
+        private class FailureCapture implements ChangeListener {
+
+            private final RecordingListener listener;
+
+            FailureCapture(RecordingListener listener) {
+                this.listener = listener;
+            }
 
             @Override
             public void onSnapshot(Page page) {

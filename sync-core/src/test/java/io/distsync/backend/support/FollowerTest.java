@@ -7,6 +7,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -22,11 +23,14 @@ import org.junit.jupiter.api.Test;
 class FollowerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
+    private final MemoryBudget budget = new MemoryBudget();
     private final VirtualTime time = new VirtualTime();
     private final RecordingListener listener = new RecordingListener();
 
     private Follower follower(Version after, Scope scope, RecordingListener target) {
-        return new Follower("t", after, scope, target, topic::read, topic::history, time, 2);
+        Follower follower = new Follower("t", topic::read, topic::history, time, budget, 2);
+        follower.subscribe(after, scope, target);
+        return follower;
     }
 
     private Follower follow(Version after, Scope scope) {
@@ -238,6 +242,7 @@ class FollowerTest {
             topic.holdReads();
             Follower follower = followEntries();
             topic.evaluateNext();
+            budget.setLimit(4 << 20);
             topic.payloadBytes(1 << 20);
             for (int i = 0; i < 9; i++) {
                 follower.live(topic.commit("k" + i % 3));
@@ -300,7 +305,7 @@ class FollowerTest {
 
             follower.live(topic.commit("c"));
 
-            assertThat(listener.calls).containsExactly("reset 2 to 2", "snapshot [a, c]");
+            assertThat(listener.calls).containsExactly("RESYNCING", "reset 2 to 2", "snapshot [a, c]", "CURRENT");
             assertThat(listener.replica).isEqualTo(topic.versions());
         }
 
@@ -544,7 +549,7 @@ class FollowerTest {
 
             follower.head(topic.head());
 
-            assertThat(listener.calls).containsExactly("reset 2 to 2", "snapshot [a]");
+            assertThat(listener.calls).containsExactly("RESYNCING", "reset 2 to 2", "snapshot [a]", "CURRENT");
             assertThat(listener.replica).isEqualTo(topicVersionsOf("a"));
         }
 
@@ -558,7 +563,7 @@ class FollowerTest {
 
             follower.head(topic.head());
 
-            assertThat(listener.calls).containsExactly("reset 2 to 1", "snapshot []");
+            assertThat(listener.calls).containsExactly("RESYNCING", "reset 2 to 1", "snapshot []", "CURRENT");
         }
 
         @Test
@@ -588,7 +593,7 @@ class FollowerTest {
 
             follower.live(topic.commit("a"));
 
-            assertThat(listener.calls).containsExactly("reset 3 to 4", "snapshot [a]");
+            assertThat(listener.calls).containsExactly("RESYNCING", "reset 3 to 4", "snapshot [a]", "CURRENT");
         }
 
         @Test
@@ -604,7 +609,7 @@ class FollowerTest {
             follower.head(topic.head());
             follower.live(topic.commit("a"));
 
-            assertThat(listener.calls).containsExactly("changes 12");
+            assertThat(listener.calls).containsExactly("RESYNCING", "CURRENT", "changes 12");
         }
 
         @Test
@@ -620,7 +625,7 @@ class FollowerTest {
 
             follower.head(topic.head());
 
-            assertThat(listener.calls).containsExactly("reset 1 to 12", "snapshot [a]");
+            assertThat(listener.calls).containsExactly("RESYNCING", "reset 1 to 12", "snapshot [a]", "CURRENT");
         }
 
         @Test

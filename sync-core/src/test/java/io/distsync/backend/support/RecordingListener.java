@@ -64,6 +64,7 @@ class RecordingListener implements ChangeListener {
     public void onReset(Version from, Version to) {
         calls.add("reset " + from.revision() + " to " + to.revision());
         resetsTo.add(to);
+        insideSnapshot = false;
     }
 
     @Override

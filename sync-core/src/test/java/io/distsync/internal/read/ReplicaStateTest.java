@@ -36,6 +36,7 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
     @BeforeEach
     void loadRevisionFive() {
         state.applyPage(page("", 5, false), this);
+        state.completeLoadIfDue(this);
         state.applyFeedState(FeedState.CURRENT);
     }
 
@@ -69,36 +70,56 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
     }
 
     @Test
-    void snapshotAfterAResetReplacesNewerValuesWithItsLastPage() {
+    void snapshotAfterAResetReplacesANewerStateWithItsFirstPage() {
         state.beginReset(new Version(1, 5, 5), new Version(1, 2, 2));
-        assertThat(state.applyPage(page("", 2, true), this)).isNull();
-        assertThat(visibleRevision()).isEqualTo(5);
 
-        assertThat(state.applyPage(page("a", 3, false), this)).matches(ReplicaState.AppliedSnapshot::afterReset);
+        state.applyPage(page("", 2, true), this);
+
         assertThat(visibleRevision()).isEqualTo(2);
     }
 
     @Test
-    void ownWritesBetweenTwoPagesStayVisible() {
-        ReplicaState<Counter> loading = new ReplicaState<>(format);
-        loading.applyPage(page("m", 1, true), this);
-        loading.applyOwnWrite(write("acknowledged early", 2));
-        loading.applyPage(page("z", 4, false), this);
-        loading.applyOwnWrite(write("acknowledged late", 3));
+    void entriesAreReplacedWhenTheChangesHaveReachedTheLastPage() {
+        state.applyCommit(List.of(write("old", 6)), this);
+        state.beginReset(new Version(1, 6, 6), new Version(1, 10, 10));
+        state.applyPage(page("a", 10, true), this);
+        state.applyCommit(List.of(write("a", 11)), this);
+        state.applyPage(page("z", 12, false), this);
+        state.completeLoadIfDue(this);
+        assertThat(state.contents().copy()).containsOnlyKeys("old");
 
-        assertThat(loading.contents().copy()).containsOnlyKeys("acknowledged early", "acknowledged late", "m", "z");
+        state.applyCommit(List.of(write("z", 12)), this);
+        state.completeLoadIfDue(this);
+
+        assertThat(state.contents().copy()).containsOnlyKeys("a", "z");
+        assertThat(state.contents().entry("a")).extracting(ViewValue::version).isEqualTo(new Version(1, 11, 11));
     }
 
     @Test
-    void resetDiscardsTheHeadOfAnIncompleteSnapshot() {
+    void ownWritesDuringALoadStayVisible() {
+        ReplicaState<Counter> loading = new ReplicaState<>(format);
+        loading.applyPage(page("m", 1, true), this);
+        loading.applyCommit(List.of(write("b", 2)), this);
+        loading.applyOwnWrite(write("b", 2));
+        assertThat(loading.contents().copy()).containsOnlyKeys("b");
+
+        loading.applyOwnWrite(write("c", 3));
+        loading.applyPage(page("z", 2, false), this);
+        loading.completeLoadIfDue(this);
+
+        assertThat(loading.contents().copy()).containsOnlyKeys("b", "c", "m", "z");
+    }
+
+    @Test
+    void resetDiscardsAnIncompleteLoad() {
         state.beginReset(new Version(1, 5, 5), new Version(1, 4, 4));
         state.applyPage(page("a", 4, true), this);
-
         state.beginReset(new Version(1, 4, 4), new Version(1, 2, 2));
-        state.applyPage(page("a", 2, true), this);
-        state.applyPage(page("b", 3, false), this);
+        state.applyPage(page("b", 2, false), this);
+        state.completeLoadIfDue(this);
 
         assertThat(state.position().revision()).isEqualTo(2);
+        assertThat(state.contents().copy()).containsOnlyKeys("b");
     }
 
     @Test
@@ -113,9 +134,15 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
     }
 
     @Override
-    public void onStateChange(ViewValue<Counter> next, Map<String, String> headers) {
+    public void onStateChange(ViewValue<Counter> next, Change change) {
         events.add("delivered " + next.version().revision() + ", visible " + visibleRevision());
     }
+
+    @Override
+    public void onLoadStarted(Load<Counter> load, boolean afterReset) {}
+
+    @Override
+    public void onLoadCompleted(int entries) {}
 
     @Override
     public Throwable onUndecodable(String key, Version version, UndecodableStateException reason) {

@@ -11,6 +11,7 @@ import io.distsync.Counter;
 import io.distsync.MapEntry;
 import io.distsync.MapRecorder;
 import io.distsync.Recorder;
+import io.distsync.SyncListenerCallbacks;
 import io.distsync.SyncMetrics;
 import io.distsync.SyncTracing;
 import io.distsync.Topic;
@@ -62,7 +63,7 @@ class ReplicaTest {
             () -> Counter.ZERO,
             context.formats().format(Counter.class),
             context.limits());
-    private final Replica<Counter> replica = new Replica<>(format, context, this);
+    private final Replica<Counter> replica = new Replica<>("", format, context, this);
 
     @AfterEach
     void close() {
@@ -149,7 +150,7 @@ class ReplicaTest {
     @Test
     void listenerReceivesNoOwnWriteThatTheStoreLosesAfterAReload() {
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.listeners().addMapListener(listener);
+        replica.mapListeners().add(listener);
         replica.onReset(version(10), version(900));
         replica.acknowledged(List.of(change("a", 901, counter(2))));
         replica.onSnapshot(page(900, entry("a", 10, counter(1))));
@@ -174,7 +175,7 @@ class ReplicaTest {
         replica.acknowledged(List.of(change("b", 13, null), change("c", 14, counter(2))));
 
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.listeners().addMapListener(listener);
+        replica.mapListeners().add(listener);
 
         eventually().until(() -> !listener.snapshots().isEmpty());
         assertThat(listener.snapshots().get(0))
@@ -189,7 +190,7 @@ class ReplicaTest {
         replica.onReset(version(10), version(900));
 
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.listeners().addMapListener(listener);
+        replica.mapListeners().add(listener);
         replica.onSnapshot(page(900, entry("a", 900, counter(2))));
 
         eventually().untilAsserted(() -> {
@@ -210,9 +211,8 @@ class ReplicaTest {
     @Test
     void singleStateIsDeliveredDespiteAnUndecodableEntry() {
         Recorder<Counter> listener = new Recorder<>();
-        replica.listeners()
-                .addReader(start ->
-                        new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
+        StateHub<Counter> hub = replica.stateListeners();
+        hub.addReader(cursor -> new EveryListener<>(hub, cursor, listener, "replica", replica.firstLoad(), context));
         replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
         eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
     }
@@ -220,7 +220,7 @@ class ReplicaTest {
     @Test
     void undecodableEntryOfASnapshotIsReportedToListenersOfTheMap() {
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.listeners().addMapListener(listener);
+        replica.mapListeners().add(listener);
         replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
         eventually().untilAsserted(() -> {
             assertThat(listener.entries()).containsOnlyKeys("a");
@@ -238,9 +238,9 @@ class ReplicaTest {
         log.setLevel(Level.DEBUG);
         try {
             List<Version> received = new CopyOnWriteArrayList<>();
-            ListenerHub<Counter> hub = replica.listeners();
-            hub.addReader(start -> new EveryListener<>(
-                    hub, start, state -> received.add(state.version()), "replica", "slow", context));
+            StateHub<Counter> hub = replica.stateListeners();
+            SyncListenerCallbacks<Counter> slow = state -> received.add(state.version());
+            hub.addReader(cursor -> new EveryListener<>(hub, cursor, slow, "replica", replica.firstLoad(), context));
 
             // The states of one call are published together, so they overflow the buffer of any listener.
             replica.onChanges(LongStream.rangeClosed(1, 300)
@@ -254,8 +254,8 @@ class ReplicaTest {
             assertThat(logged.list)
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .satisfiesExactly(
-                            line -> assertThat(line).contains("listener slow is reset", "listener buffer"),
-                            line -> assertThat(line).contains("listener slow is reset", "trimmed, lost or rewound"));
+                            line -> assertThat(line).contains(slow.name() + " is reset", "listener buffer"),
+                            line -> assertThat(line).contains(slow.name() + " is reset", "trimmed, lost or rewound"));
         } finally {
             log.setLevel(level);
             log.detachAppender(logged);

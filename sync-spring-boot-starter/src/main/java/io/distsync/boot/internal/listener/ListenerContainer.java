@@ -14,6 +14,7 @@ import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.LoadProgress;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
@@ -123,8 +124,8 @@ final class ListenerContainer<T> {
         abstract void unsubscribe();
 
         @Override
-        public void registered(FirstLoad load) {
-            firstLoad = load;
+        public void registered(FirstLoad load, LoadProgress progress) {
+            firstLoad = delivery == Delivery.EVERY ? load : null;
         }
 
         void begin() {

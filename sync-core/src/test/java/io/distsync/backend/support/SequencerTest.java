@@ -4,26 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
-import io.distsync.backend.Selection;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The class exceeds 400 lines because it has one short case for each rule of {@link Sequencer}, on one fixture. */
-class ChainSequencerTest {
+class SequencerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
     private final RecordingOutput decisions = new RecordingOutput();
-    private final ChainSequencer sequencer = new ChainSequencer(decisions);
+    private final MemoryBudget budget = new MemoryBudget();
+    private final Sequencer sequencer = new Sequencer(decisions, budget);
 
     @BeforeEach
     void catchUpWithTheFirstCommit() {
         topic.commit("a");
-        sequencer.awaitSnapshot(true);
-        sequencer.snapshot(topic.readNow(Selection.first("", 10)));
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        sequencer.start(topic.head(), 0);
+        assertThat(sequencer.isCurrent()).isTrue();
         assertThat(decisions.take()).isEmpty();
     }
 
@@ -39,7 +40,7 @@ class ChainSequencerTest {
     @Test
     void wholeCommitIsDeliveredWithoutACopy() {
         List<List<Change>> seen = new ArrayList<>();
-        ChainSequencer direct = new ChainSequencer(new Sequencer.Output() {
+        Sequencer direct = new Sequencer(new Sequencer.Output() {
             @Override
             public void deliver(List<Change> commit) {
                 seen.add(commit);
@@ -50,9 +51,8 @@ class ChainSequencerTest {
 
             @Override
             public void reset(Version from, History.Gone gone) {}
-        });
-        direct.awaitSnapshot(true);
-        direct.snapshot(topic.readNow(Selection.first("", 10)));
+        }, budget);
+        direct.start(topic.head(), 0);
         List<Change> commit = topic.commit("x");
 
         direct.live(commit);
@@ -68,7 +68,7 @@ class ChainSequencerTest {
         sequencer.live(commit.subList(0, 1));
         sequencer.live(commit.subList(1, 2));
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
         sequencer.live(commit.subList(2, 3));
 
         assertThat(decisions.take()).containsExactly("2,3,4");
@@ -107,7 +107,7 @@ class ChainSequencerTest {
         sequencer.live(second);
 
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -121,11 +121,10 @@ class ChainSequencerTest {
 
         sequencer.live(second);
         assertThat(decisions.take()).containsExactly("fill 102");
-        assertThat(sequencer.isCaughtUp()).isFalse();
 
         assertThat(sequencer.page(topic.historyNow(sequencer.position(), 10))).isTrue();
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -138,7 +137,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("2", "3");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -150,10 +149,10 @@ class ChainSequencerTest {
         sequencer.live(second);
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "3");
-        assertThat(sequencer.isCaughtUp()).isFalse(); // the log read is still pending
+        assertThat(sequencer.isCurrent()).isFalse(); // the log read is still pending
         sequencer.page(topic.historyNow(topic.log().get(0).version(), 10));
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -168,7 +167,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 2));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "3", "fill 3", "4", "5", "fill 5", "6");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -185,7 +184,7 @@ class ChainSequencerTest {
         assertThat(decisions.take()).containsExactly("fill 1", "2", "fill 2");
         sequencer.page(topic.historyNow(sequencer.position(), 10));
         assertThat(decisions.take()).containsExactly("3", "4");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -199,7 +198,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2", "reset 2");
-        assertThat(sequencer.isCaughtUp()).isFalse();
+        assertThat(sequencer.isCurrent()).isFalse();
     }
 
     @Test
@@ -213,7 +212,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -227,7 +226,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
         sequencer.live(topic.commit("b"));
         assertThat(decisions.take()).containsExactly("2");
     }
@@ -242,7 +241,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -252,7 +251,7 @@ class ChainSequencerTest {
         sequencer.live(topic.commit("a"));
 
         assertThat(decisions.take()).containsExactly("2");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -300,7 +299,7 @@ class ChainSequencerTest {
         sequencer.head(topic.head());
 
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -325,7 +324,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
@@ -344,7 +343,7 @@ class ChainSequencerTest {
     @Test
     void suspiciousInputDuringALogReadCausesAnotherRead() {
         sequencer.live(topic.commit("a"));
-        sequencer.verify();
+        sequencer.interrupted();
         History answerBeforeTheRewind = topic.historyNow(sequencer.position(), 10);
         topic.rewindTo(1);
         sequencer.head(topic.head());
@@ -358,9 +357,9 @@ class ChainSequencerTest {
 
     @Test
     void bufferOverflowIsRepairedFromTheLog() {
-        ChainSequencer small = new ChainSequencer(decisions, 2_000);
-        small.awaitSnapshot(true);
-        small.snapshot(topic.readNow(Selection.first("", 10)));
+        budget.setLimit(16_000);
+        Sequencer small = new Sequencer(decisions, budget);
+        small.start(topic.head(), 0);
         topic.commit("a");
         small.live(topic.commit("a"));
         assertThat(decisions.take()).containsExactly("fill 1");
@@ -370,7 +369,7 @@ class ChainSequencerTest {
         }
 
         small.page(early);
-        while (!small.isCaughtUp()) {
+        while (!small.isCurrent()) {
             small.page(topic.historyNow(small.position(), 100));
         }
 
@@ -378,13 +377,14 @@ class ChainSequencerTest {
         assertThat(decisions.take().stream().filter(line -> !line.startsWith("fill")))
                 .hasSize(22)
                 .doesNotHaveDuplicates();
+        assertThat(budget.used()).isZero();
     }
 
     @Test
     void pageThatDoesNotContinueThePositionIsRejected() {
         topic.commit("a");
         topic.commit("a");
-        sequencer.verify();
+        sequencer.interrupted();
         History beyond = topic.historyNow(topic.log().get(1).version(), 10);
 
         assertThat(sequencer.page(beyond)).isFalse();
@@ -398,7 +398,7 @@ class ChainSequencerTest {
     void goneFromAPositionThatLiveChangesHaveLeftCausesNoReset() {
         Version start = sequencer.position();
         List<Change> second = topic.commit("a");
-        sequencer.verify();
+        sequencer.interrupted();
         sequencer.live(second);
         topic.trimTo(0);
 
@@ -406,77 +406,79 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "fill 2");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(sequencer.isCurrent()).isTrue();
     }
 
     @Test
-    void changesDuringASnapshotFollowIt() {
-        sequencer.awaitSnapshot(true);
-        sequencer.live(topic.commit("a"));
-        var page = topic.readNow(Selection.first("", 10));
-        sequencer.live(topic.commit("b"));
+    void changesDuringTheFirstReadFollowItsHead() {
+        Sequencer fresh = new Sequencer(decisions, budget);
+        Version head = topic.head();
+        fresh.live(topic.commit("b"));
 
-        sequencer.snapshot(page);
-        sequencer.page(topic.historyNow(sequencer.position(), 10));
+        fresh.start(head, fresh.interruptions());
 
-        assertThat(decisions.take()).containsExactly("3");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(decisions.take()).containsExactly("2");
+        assertThat(fresh.isCurrent()).isTrue();
     }
 
     @Test
-    void snapshotReadWithoutALiveFeedIsCompletedFromTheLog() {
-        sequencer.awaitSnapshot(false);
+    void headThatWasReadBeforeAnInterruptionIsCompletedFromTheLog() {
+        Sequencer fresh = new Sequencer(decisions, budget);
+        long before = fresh.interruptions();
+        fresh.interrupted();
 
-        sequencer.snapshot(topic.readNow(Selection.first("", 10)));
+        fresh.start(topic.head(), before);
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        assertThat(sequencer.isCaughtUp()).isFalse();
-    }
-
-    @Test
-    void rewindBetweenSnapshotPagesCausesAReset() {
-        topic.commit("b", "c");
-        sequencer.awaitSnapshot(true);
-        var first = topic.readNow(Selection.first("", 1));
-        topic.commit("c");
-        var second = topic.readNow(new Selection.Range("", "a", 10, Selection.Order.ASCENDING));
-        topic.rewindTo(3);
-        topic.commit("a");
-        topic.commit("a");
-
-        sequencer.snapshot(first);
-        sequencer.snapshot(second);
-        sequencer.page(topic.historyNow(sequencer.position(), 10));
-
-        assertThat(decisions.take()).containsExactly("fill 3", "reset 3");
-    }
-
-    @Test
-    void snapshotOfSeveralPagesIsDoneWhenTheLogHasPassedTheHeadOfTheLast() {
-        topic.commit("b", "c");
-        sequencer.awaitSnapshot(true);
-        var first = topic.readNow(Selection.first("", 1));
-        topic.commit("c");
-        var second = topic.readNow(new Selection.Range("", "a", 10, Selection.Order.ASCENDING));
-
-        sequencer.snapshot(first);
-        sequencer.snapshot(second);
-        assertThat(sequencer.isCaughtUp()).isFalse();
-        sequencer.page(topic.historyNow(sequencer.position(), 10));
-
-        assertThat(decisions.take()).containsExactly("fill 3", "4");
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        assertThat(fresh.isCurrent()).isFalse();
     }
 
     @Test
     void emptyTopicIsFollowedFromItsFirstChange() {
-        ScriptedTopic empty = new ScriptedTopic();
-        sequencer.awaitSnapshot(true);
-        sequencer.snapshot(empty.readNow(Selection.first("", 10)));
-        assertThat(sequencer.isCaughtUp()).isTrue();
+        Sequencer fresh = new Sequencer(decisions, budget);
+        fresh.start(Version.ABSENT, 0);
 
-        sequencer.live(empty.commit("a"));
+        fresh.live(new ScriptedTopic().commit("a"));
 
         assertThat(decisions.take()).containsExactly("1");
+    }
+
+    @Test
+    void feedOfHeadsIsCurrentAlthoughAReadIsAlwaysPending() {
+        for (int i = 0; i < 5; i++) {
+            History reply = topic.historyNow(sequencer.position(), 10);
+            topic.commit("a");
+            sequencer.head(topic.head());
+            sequencer.page(reply);
+
+            assertThat(sequencer.isCurrent()).isTrue();
+        }
+    }
+
+    @Test
+    void logReadEndsAlthoughManyLiveCommitsOvertakeIt() {
+        Version requested = sequencer.position();
+        sequencer.interrupted();
+        for (int i = 0; i < 500; i++) {
+            sequencer.live(topic.commit("a"));
+        }
+        decisions.take();
+
+        sequencer.page(topic.historyNow(requested, 1_000));
+
+        assertThat(decisions.take()).isEmpty();
+        assertThat(sequencer.isCurrent()).isTrue();
+    }
+
+    @Test
+    void feedThatLagsBehindALogReadCausesNoFurtherRead() {
+        List<List<Change>> late = Stream.generate(() -> topic.commit("a")).limit(500).toList();
+        sequencer.head(topic.head());
+        sequencer.page(topic.historyNow(sequencer.position(), 1_000));
+        decisions.take();
+
+        late.forEach(sequencer::live);
+
+        assertThat(decisions.take()).isEmpty();
     }
 }
