@@ -62,11 +62,19 @@ abstract class BurstConformance {
         gate.open();
 
         eventually().untilAsserted(() -> {
-            assertThat(received.stream().map(change -> change.versioned().version()).toList()).endsWith(written.toArray(Version[]::new));
+            assertThat(received.stream()
+                            .map(change -> change.versioned().version())
+                            .toList())
+                    .endsWith(written.toArray(Version[]::new));
             assertThat(onSnapshots.versions()).endsWith(written.toArray(Version[]::new));
         });
         assertThat(onSnapshots.snapshots()).hasSize(1);
-        assertThat(received.stream().map(MapChange::key).filter(key -> key.startsWith("key")).distinct().count()).isEqualTo(5_000);
+        assertThat(received.stream()
+                        .map(MapChange::key)
+                        .filter(key -> key.startsWith("key"))
+                        .distinct()
+                        .count())
+                .isEqualTo(5_000);
         assertThat(Nodes.listeners(node)).hasSize(2).allMatch(listener -> listener.resets() == 0);
     }
 
@@ -85,12 +93,16 @@ abstract class BurstConformance {
         Queue<Cause> removals = new ConcurrentLinkedQueue<>();
         map.follow(Scope.entries(), Version.ABSENT, changes -> {
             gate.pass();
-            changes.stream().map(MapChange::cause).filter(cause -> cause != Cause.WRITE).forEach(removals::add);
+            changes.stream()
+                    .map(MapChange::cause)
+                    .filter(cause -> cause != Cause.WRITE)
+                    .forEach(removals::add);
         });
         gate.awaitArrival();
 
         nodes().advance(Duration.ofHours(2));
-        eventually().until(() -> Nodes.join(nodes().rawRead(map.topic())).entries().isEmpty());
+        eventually()
+                .until(() -> Nodes.join(nodes().rawRead(map.topic())).entries().isEmpty());
         gate.open();
 
         eventually().until(() -> removals.size() == BURST);
@@ -123,12 +135,15 @@ abstract class BurstConformance {
         gate.open();
         subscriber.request(Long.MAX_VALUE);
 
-        List<Version> all = nodes().log(topic).stream().map(change -> change.version()).toList();
+        List<Version> all =
+                nodes().log(topic).stream().map(change -> change.version()).toList();
         eventually().untilAsserted(() -> {
             assertThat(List.copyOf(ofEntries)).isEqualTo(all);
             assertThat(List.copyOf(ofLog)).isEqualTo(all.subList(1, all.size()));
-            assertThat(ofState.changes().stream().map(Versioned::version).toList()).isEqualTo(all);
-            assertThat(subscriber.items.stream().map(Versioned::version).toList()).isEqualTo(all);
+            assertThat(ofState.changes().stream().map(Versioned::version).toList())
+                    .isEqualTo(all);
+            assertThat(subscriber.items.stream().map(Versioned::version).toList())
+                    .isEqualTo(all);
             assertThat(budget.used()).isZero();
         });
         assertThat(Nodes.listeners(node)).allMatch(listener -> listener.resets() == 0);
@@ -158,7 +173,9 @@ abstract class BurstConformance {
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContainingAll(topic.name(), "at most 100000");
         assertThat(Nodes.failureOf(map::replicaAsync)).isInstanceOf(RejectedException.class);
-        eventually().untilAsserted(() -> assertThat(listener.errors()).singleElement().isInstanceOf(RejectedException.class));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(listener.errors()).singleElement().isInstanceOf(RejectedException.class));
         assertThat(listener.snapshots()).isEmpty();
         assertThat(node.status().notCurrent()).hasSize(1);
         assertThat(map.sync("key7").get()).isEqualTo(Counter.of(7));

@@ -48,7 +48,8 @@ abstract class GapConformance {
 
         assertThatThrownBy(() -> map.follow(Scope.entries(), position, received::addAll))
                 .isInstanceOfSatisfying(
-                        SkippedChangesException.class, gap -> assertThat(gap.from()).isEqualTo(position));
+                        SkippedChangesException.class,
+                        gap -> assertThat(gap.from()).isEqualTo(position));
 
         assertThat(received).isEmpty();
         assertThat(node.status().followedTopics()).isZero();
@@ -97,7 +98,8 @@ abstract class GapConformance {
     }
 
     @Test
-    @DisplayName("F35: after a later gap, a resumed lambda learns of an entry from before its position that has vanished")
+    @DisplayName(
+            "F35: after a later gap, a resumed lambda learns of an entry from before its position that has vanished")
     void resumedLambdaLearnsOfEarlierEntriesThatVanish() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(256));
         SyncMap<Counter> map = node.map(withShortLog());
@@ -122,7 +124,8 @@ abstract class GapConformance {
         nodes().awaitFeed(node, map.topic());
         gate.open();
 
-        eventually().untilAsserted(() -> assertThat(removals(received)).containsExactly("deleted", "vanished, inferred"));
+        eventually()
+                .untilAsserted(() -> assertThat(removals(received)).containsExactly("deleted", "vanished, inferred"));
     }
 
     @Test
@@ -145,8 +148,8 @@ abstract class GapConformance {
         nodes().heal(node);
 
         eventually()
-                .untilAsserted(
-                        () -> assertThat(states).containsExactly("true/false", "false/false", "true/false", "false/true"));
+                .untilAsserted(() ->
+                        assertThat(states).containsExactly("true/false", "false/false", "true/false", "false/true"));
     }
 
     @Test
@@ -169,7 +172,9 @@ abstract class GapConformance {
         nodes().heal(node);
 
         eventually().untilAsserted(() -> {
-            assertThat(ofState.resets()).extracting(reset -> reset.current().version()).containsExactly(last);
+            assertThat(ofState.resets())
+                    .extracting(reset -> reset.current().version())
+                    .containsExactly(last);
             assertThat(ofMap.resets()).containsExactly(Version.ABSENT);
             assertThat(ofMap.entries()).containsOnlyKeys("");
         });
@@ -202,7 +207,8 @@ abstract class GapConformance {
     private static void awaitState(SyncService node, FeedState state) {
         eventually()
                 .untilAsserted(() -> assertThat(node.status().topics())
-                        .extracting(topic -> topic.feed() == null ? null : topic.feed().state())
+                        .extracting(topic ->
+                                topic.feed() == null ? null : topic.feed().state())
                         .containsExactly(state));
     }
 

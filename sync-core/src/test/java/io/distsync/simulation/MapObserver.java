@@ -81,7 +81,8 @@ final class MapObserver extends Observer {
                 if (world.sizes.listenerBuffer() == 0) {
                     checkResetIsNeeded(from, world.sizes.retention());
                 } else if (!isSlow()) {
-                    // Each change of the feed's state also takes a place in the buffer, and a slow listener collects many.
+                    // Each change of the feed's state also takes a place in the buffer, and a slow listener collects
+                    // many.
                     checkResetIsNeeded(from, Math.min(world.sizes.listenerBuffer() / 4, world.sizes.retention()));
                 }
                 awaitsSnapshot = true;
@@ -169,7 +170,10 @@ final class MapObserver extends Observer {
 
     @Override
     void checkHasReached(Version head) {
-        check(!hasReplica || (replica != null && replica.status().isCurrent()), "F17", "is not current on a healthy store");
+        check(
+                !hasReplica || (replica != null && replica.status().isCurrent()),
+                "F17",
+                "is not current on a healthy store");
         check(isSlow() || !head.isNewerThan(position), "F33", "stays at %s on a healthy store", position);
     }
 

@@ -90,7 +90,9 @@ abstract class Observer {
     final void checkResetIsNeeded(Version from, int lag) {
         boolean wasCatchingUpWithLostCommits = slow && world.store.epochAfterLoss() > epochAfterLossAtOpening;
         check(
-                wasCatchingUpWithLostCommits || world.store.hasLostCommitsSince(from) || journal.after(from).size() >= lag,
+                wasCatchingUpWithLostCommits
+                        || world.store.hasLostCommitsSince(from)
+                        || journal.after(from).size() >= lag,
                 "F2",
                 "is reset although no change after %s is gone",
                 from);

@@ -129,7 +129,13 @@ public final class Follower implements Subscription {
     }
 
     /** Creates a follower without subscriptions. */
-    Follower(String topic, StateReader state, LogReader history, Scheduler scheduler, MemoryBudget budget, int pageSize) {
+    Follower(
+            String topic,
+            StateReader state,
+            LogReader history,
+            Scheduler scheduler,
+            MemoryBudget budget,
+            int pageSize) {
         var source = new SharedFeed.Source(Text.printable(TopicName.given(topic)), state, history, pageSize);
         this.feed = new SharedFeed(source, watchers, this::addStep, scheduler, budget);
         this.scheduler = scheduler;
@@ -168,7 +174,9 @@ public final class Follower implements Subscription {
         post(() -> {
             List<Watcher> due = Objects.requireNonNullElse(unstarted, List.of());
             unstarted = null;
-            due.stream().filter(watcher -> watcher.phase() != Watcher.Phase.CLOSED).forEach(watchers::add);
+            due.stream()
+                    .filter(watcher -> watcher.phase() != Watcher.Phase.CLOSED)
+                    .forEach(watchers::add);
         });
     }
 
@@ -179,7 +187,8 @@ public final class Follower implements Subscription {
     public void connected() {
         post(() -> {
             if (feed.state() == FeedState.STALE) {
-                watchers.reportState(FeedState.RESYNCING); // announces the missed changes, even if they can be read at once
+                watchers.reportState(
+                        FeedState.RESYNCING); // announces the missed changes, even if they can be read at once
             }
             feed.connected();
             watchers.retryNow();
@@ -297,7 +306,9 @@ public final class Follower implements Subscription {
     }
 
     private void accept(List<Change> changes) {
-        if (hasSkipped && !changes.isEmpty() && !Commits.end(changes).isNewerThan(feed.sequencer().position())) {
+        if (hasSkipped
+                && !changes.isEmpty()
+                && !Commits.end(changes).isNewerThan(feed.sequencer().position())) {
             watchers.onLateCommit(changes);
         }
         feed.sequencer().live(changes);

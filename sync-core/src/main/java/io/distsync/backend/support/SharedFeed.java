@@ -127,7 +127,8 @@ final class SharedFeed implements Sequencer.Output {
     @Override
     public void deliver(List<Change> commit) {
         if (recent.hasReaders()) {
-            recent.append(new Segment(commit.get(0).previousLink(), Commits.end(commit), commit), Commits.bytes(commit));
+            recent.append(
+                    new Segment(commit.get(0).previousLink(), Commits.end(commit), commit), Commits.bytes(commit));
             recent.publish();
         }
         listener.onCommit(commit);

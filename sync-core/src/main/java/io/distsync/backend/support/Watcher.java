@@ -227,7 +227,8 @@ final class Watcher {
     /** Keys that all exist in their known versions have missed nothing. An absent key may have been created and deleted. */
     private void reload(Version from, Page page) {
         boolean unchanged = scope instanceof Scope.Keys
-                && !position.isNewerThan(page.head()) // The versions that a listener sees never decrease without a reset.
+                && !position.isNewerThan(
+                        page.head()) // The versions that a listener sees never decrease without a reset.
                 && page.entries().size() == keys().size()
                 && page.entries().stream().allMatch(entry -> entry.version().equals(keyVersions.get(entry.key())));
         if (unchanged) {
@@ -265,7 +266,11 @@ final class Watcher {
     // --- the log ----------------------------------------------------------------------------------------------------
 
     private void readLog() {
-        read(() -> fromNow(() -> feed.source().log().history(position, feed.source().pageSize())), Watcher::headOf, this::onLogPage);
+        read(
+                () -> fromNow(() ->
+                        feed.source().log().history(position, feed.source().pageSize())),
+                Watcher::headOf,
+                this::onLogPage);
     }
 
     private static Version headOf(History page) {

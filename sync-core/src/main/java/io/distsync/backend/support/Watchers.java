@@ -67,7 +67,8 @@ final class Watchers implements SharedFeed.Listener {
             ofTopic.remove(watcher);
         }
         for (String key : watcher.keys()) {
-            byKey.computeIfPresent(key, (same, watchers) -> watchers.remove(watcher) && watchers.isEmpty() ? null : watchers);
+            byKey.computeIfPresent(
+                    key, (same, watchers) -> watchers.remove(watcher) && watchers.isEmpty() ? null : watchers);
         }
     }
 

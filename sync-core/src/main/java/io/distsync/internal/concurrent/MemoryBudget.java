@@ -30,7 +30,8 @@ public final class MemoryBudget {
 
     private final AtomicLong used = new AtomicLong();
     private final Set<Backlog> backlogs = new LinkedHashSet<>();
-    private volatile long limit = Math.max(MIN_BYTES, Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 8));
+    private volatile long limit =
+            Math.max(MIN_BYTES, Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 8));
     private volatile long viewLimit = Runtime.getRuntime().maxMemory() / 4 * 3;
 
     /** Creates a budget of an eighth of the heap, at least 32 MiB and at most 256 MiB. */

@@ -211,7 +211,8 @@ public final class SharedQueue<E> {
             long bytes = appendedBytes - chargedBytes;
             chargedBytes = appendedBytes;
             if (budget != null && bytes > 0) {
-                var unused = budget.charge(bytes); // first, so that the new items are not dropped before anyone has seen them
+                var unused = budget.charge(
+                        bytes); // first, so that the new items are not dropped before anyone has seen them
             }
             tail = appended;
         }

@@ -31,7 +31,8 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.view.not_loaded",
             Level.WARN,
             "a read could not wait for the first load of its view; the line gives the reason"),
-    VIEW_REFUSED("sync.view.refused", Level.ERROR, "a map is too large for the heap, so its view or subscription has ended"),
+    VIEW_REFUSED(
+            "sync.view.refused", Level.ERROR, "a map is too large for the heap, so its view or subscription has ended"),
     LISTENER_STARTS_LATE(
             "sync.listener.starts_late",
             Level.INFO,

@@ -46,7 +46,10 @@ final class DeliveredEntries<V> {
                 versions.put(entry.key(), version);
                 if (!version.equals(previous)) {
                     changes.add(new MapItem.Changed<>(
-                            entry.key(), entry.value(), Objects.requireNonNullElse(previous, Version.ABSENT), Cause.WRITE));
+                            entry.key(),
+                            entry.value(),
+                            Objects.requireNonNullElse(previous, Version.ABSENT),
+                            Cause.WRITE));
                 }
             } else if (previous != null) {
                 versions.put(entry.key(), previous);
@@ -58,7 +61,8 @@ final class DeliveredEntries<V> {
             } else if (snapshot.missingSince().getOrDefault(key, head).isNewerThan(head)) {
                 versions.put(key, previous);
             } else {
-                changes.add(new MapItem.Changed<>(key, ViewValue.inferredRemoval(format, head), previous, Cause.DELETE));
+                changes.add(
+                        new MapItem.Changed<>(key, ViewValue.inferredRemoval(format, head), previous, Cause.DELETE));
             }
         });
         changes.sort(Comparator.comparing(change -> change.value().version()));

@@ -50,7 +50,9 @@ final class EarlierEntries {
         if (keys != null) {
             provided = null;
             knownFrom = keys.version();
-            delivered.assume(keys.keys().stream().filter(key -> !removedMeanwhile.contains(key)).toList());
+            delivered.assume(keys.keys().stream()
+                    .filter(key -> !removedMeanwhile.contains(key))
+                    .toList());
             removedMeanwhile.clear();
         }
     }

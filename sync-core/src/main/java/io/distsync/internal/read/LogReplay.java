@@ -83,7 +83,9 @@ final class LogReplay {
     private List<Change> takeCommit() {
         List<Change> commit = page.remove();
         if (commit.stream().anyMatch(change -> change.version().equals(end))) {
-            commit = commit.stream().filter(change -> !change.version().isNewerThan(end)).toList();
+            commit = commit.stream()
+                    .filter(change -> !change.version().isNewerThan(end))
+                    .toList();
         }
         position = Commits.end(commit);
         return commit;

@@ -299,7 +299,9 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     @Override
     public List<MapItem<V>> itemsOf(List<Change> commit) {
         List<Change> changes = scope instanceof Scope.Keys keys ? Commits.ofKeys(commit, keys.keys()) : commit;
-        return changes.isEmpty() ? List.of() : List.of(MapItem.Changes.decode(format, changes, (change, reported) -> {}));
+        return changes.isEmpty()
+                ? List.of()
+                : List.of(MapItem.Changes.decode(format, changes, (change, reported) -> {}));
     }
 
     @Override

@@ -61,8 +61,8 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
         synchronized (lock) {
             var cursor = new ListenerCursor<>(
                     format.topic().name(), this, itemsUpToNow(), Version.ABSENT, commits.cursor(), context);
-            var task =
-                    new MapListenerTask<>(format, Scope.entries(), Version.ABSENT, listener, cursor, firstLoad, context);
+            var task = new MapListenerTask<>(
+                    format, Scope.entries(), Version.ABSENT, listener, cursor, firstLoad, context);
             commits.add(task, cursor.inBuffer());
             task.wake();
             return task;

@@ -47,7 +47,10 @@ sealed interface MapItem<V> {
      * @param errors some of the decoding failures
      */
     record Entries<V>(
-            List<Stored<V>> stored, Set<String> undecodableKeys, Map<String, Version> missingSince, List<Throwable> errors) {}
+            List<Stored<V>> stored,
+            Set<String> undecodableKeys,
+            Map<String, Version> missingSince,
+            List<Throwable> errors) {}
 
     /** The entries of a snapshot, which may still be loading. Any thread may read them. */
     final class Contents<V> {

@@ -149,8 +149,9 @@ final class MapListenerTask<V> extends ListenerTask {
             return;
         }
         List<MapItem.Changed<V>> changes = delivered.changesTo(entries, head);
-        long removals =
-                changes.stream().filter(change -> change.cause() == Change.Cause.DELETE).count();
+        long removals = changes.stream()
+                .filter(change -> change.cause() == Change.Cause.DELETE)
+                .count();
         if (removals > 0) {
             reportInferredRemovals(removals);
         }

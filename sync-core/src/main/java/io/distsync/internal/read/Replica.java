@@ -2,7 +2,6 @@ package io.distsync.internal.read;
 
 import io.distsync.FeedStatus;
 import io.distsync.backend.Change;
-import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;

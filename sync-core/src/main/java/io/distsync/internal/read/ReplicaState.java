@@ -186,7 +186,9 @@ final class ReplicaState<T> {
         if (load == null) {
             position = changes.get(changes.size() - 1).version();
         } else {
-            load.apply(changes, (key, version, reason) -> key.isEmpty() ? reason : events.onUndecodable(key, version, reason));
+            load.apply(
+                    changes,
+                    (key, version, reason) -> key.isEmpty() ? reason : events.onUndecodable(key, version, reason));
         }
         if (singleChanged) {
             showSingle(before); // only now, so that handles never read a state from the middle of a commit
@@ -240,7 +242,10 @@ final class ReplicaState<T> {
 
     /** The empty key precedes all others, so the first page decides the single state. */
     private void loadSingle(Page first, @Nullable ViewValue<T> decoded) {
-        Entry stored = first.entries().stream().filter(entry -> entry.key().isEmpty()).findFirst().orElse(null);
+        Entry stored = first.entries().stream()
+                .filter(entry -> entry.key().isEmpty())
+                .findFirst()
+                .orElse(null);
         contents.loadSingle(decoded, stored != null, first.head(), delivered, resetting);
         receivedVersion = stored == null ? Version.ABSENT : stored.version();
         if (stored == null) {

@@ -272,8 +272,10 @@ public final class TopicViews<T> {
             }
         }
         ViewReport worst = reports.stream().min(ViewReport.WORST_FIRST).orElse(null);
-        Version position =
-                reports.stream().map(ViewReport::position).max(Comparator.naturalOrder()).orElse(null);
+        Version position = reports.stream()
+                .map(ViewReport::position)
+                .max(Comparator.naturalOrder())
+                .orElse(null);
         Replica<T> view = replicas.get(WHOLE_TOPIC);
         return new SyncStatus.TopicStatus(
                 format.givenName(),

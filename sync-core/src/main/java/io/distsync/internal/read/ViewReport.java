@@ -7,7 +7,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /** The status of one view or subscription. The components are those of {@link io.distsync.SyncStatus.TopicStatus}. */
-record ViewReport(FeedStatus feed, Version position, @Nullable Instant currentAsOf) {
+record ViewReport(
+        FeedStatus feed, Version position, @Nullable Instant currentAsOf) {
 
     /** Orders a stale view before one that catches up, and each by the time since which it is not current. */
     static final Comparator<ViewReport> WORST_FIRST =

@@ -37,7 +37,8 @@ final class ViewSize {
             return null;
         }
         return new RejectedException("topic '" + topic + "' is too large for a local view: " + entries
-                + " of its entries need about " + (long) (meanBytes * entries) + " bytes, but a view may take at most " + limit
+                + " of its entries need about " + (long) (meanBytes * entries) + " bytes, but a view may take at most "
+                + limit
                 + " (three quarters of the heap). Raise -Xmx, divide the map, or use SyncMap.sync(key) or Scope.log()");
     }
 }

@@ -227,20 +227,25 @@ class FollowerPropertiesTest {
         /** Subscribes with a snapshot, or from a former head. */
         private void subscribe() {
             Set<String> keys = Set.copyOf(KEYS.subList(random.below(2), random.between(2, 4)));
-            Scope scope = List.of(Scope.entries(), Scope.log(), Scope.keys(keys)).get(random.below(3));
+            Scope scope =
+                    List.of(Scope.entries(), Scope.log(), Scope.keys(keys)).get(random.below(3));
             boolean merges = random.below(2) == 0;
-            CheckingListener listener =
-                    scope instanceof Scope.Keys ? new KeyListener(keys) : new ChainListener(scope instanceof Scope.Log, merges);
+            CheckingListener listener = scope instanceof Scope.Keys
+                    ? new KeyListener(keys)
+                    : new ChainListener(scope instanceof Scope.Log, merges);
             Version start = random.below(3) == 0 ? former : Version.ABSENT;
             if (!start.isAbsent()) {
                 listener.beginAt(start, formerEntries);
             }
-            open.put(listener, follower.subscribe(start, scope, merges ? new Merging(listener) : new FailureCapture(listener)));
+            open.put(
+                    listener,
+                    follower.subscribe(start, scope, merges ? new Merging(listener) : new FailureCapture(listener)));
         }
 
         private void unsubscribe() {
             if (!open.isEmpty()) {
-                Objects.requireNonNull(open.remove(open.keySet().iterator().next())).close();
+                Objects.requireNonNull(open.remove(open.keySet().iterator().next()))
+                        .close();
             }
         }
 

@@ -40,18 +40,20 @@ class SequencerTest {
     @Test
     void wholeCommitIsDeliveredWithoutACopy() {
         List<List<Change>> seen = new ArrayList<>();
-        Sequencer direct = new Sequencer(new Sequencer.Output() {
-            @Override
-            public void deliver(List<Change> commit) {
-                seen.add(commit);
-            }
+        Sequencer direct = new Sequencer(
+                new Sequencer.Output() {
+                    @Override
+                    public void deliver(List<Change> commit) {
+                        seen.add(commit);
+                    }
 
-            @Override
-            public void requestLog(Version after) {}
+                    @Override
+                    public void requestLog(Version after) {}
 
-            @Override
-            public void reset(Version from, History.Gone gone) {}
-        }, budget);
+                    @Override
+                    public void reset(Version from, History.Gone gone) {}
+                },
+                budget);
         direct.start(topic.head(), 0);
         List<Change> commit = topic.commit("x");
 
@@ -472,7 +474,8 @@ class SequencerTest {
 
     @Test
     void feedThatLagsBehindALogReadCausesNoFurtherRead() {
-        List<List<Change>> late = Stream.generate(() -> topic.commit("a")).limit(500).toList();
+        List<List<Change>> late =
+                Stream.generate(() -> topic.commit("a")).limit(500).toList();
         sequencer.head(topic.head());
         sequencer.page(topic.historyNow(sequencer.position(), 1_000));
         decisions.take();
