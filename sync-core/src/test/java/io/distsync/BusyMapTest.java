@@ -1,0 +1,260 @@
+package io.distsync;
+
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Change;
+import io.distsync.backend.ChangeListener;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.support.AbstractSyncBackend;
+import io.distsync.backend.support.Follower;
+import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.time.VirtualTime;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Counts what a node reads from a map that changes between any two pages of a load, by more than its log holds. */
+class BusyMapTest {
+
+    private static final int ENTRIES = 6_000;
+    private static final int COMMITS_PER_PAGE = 300;
+    private static final int MAX_BUSY_PAGES = 60;
+    private static final Topic<String> TOPIC = Topic.of("busy", String.class).withRetention(Retention.changes(256));
+
+    private final LocalSyncBackend store = LocalSyncBackend.create();
+    private final SyncService writingNode = SyncService.builder(store).build();
+    private final SyncMap<String> writer = writingNode.map(TOPIC);
+    private final CountingBackend backend = new CountingBackend();
+    private final SyncService node = SyncService.builder(backend).build();
+    private final SyncMap<String> map = node.map(TOPIC);
+    private final Queue<Version> written = new ConcurrentLinkedQueue<>();
+    private volatile boolean busy;
+
+    @BeforeEach
+    void fill() {
+        IntStream.range(0, ENTRIES).forEach(i -> writer.put("key" + i, "first"));
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+        backend.close();
+        writingNode.close();
+        store.close();
+    }
+
+    private void makeTraffic() {
+        for (int i = 0; i < COMMITS_PER_PAGE; i++) {
+            String key = "key" + written.size() * 7 % ENTRIES;
+            if (i % 5 != 0 || !writer.remove(key)) {
+                writer.put(key, "later");
+            }
+            written.add(writer.read(Selection.none()).head());
+        }
+    }
+
+    @Test
+    @DisplayName("F33: a listener receives each change during its load once, in order, and after one pass")
+    void listenerReceivesEachChangeDuringItsLoad() {
+        busy = true;
+        backend.holdsStart = true;
+        Copy copy = new Copy();
+
+        map.follow(Scope.entries(), Version.ABSENT, copy::apply);
+        backend.followers.forEach(Follower::start);
+
+        eventually().untilAsserted(() -> assertThat(copy.entries).isEqualTo(stored()));
+        assertThat(backend.loads).hasValue(1);
+        assertThat(List.copyOf(copy.versions)).isSorted().endsWith(written.toArray(Version[]::new));
+        assertThat(copy.inferredRemovals).hasValue(0);
+    }
+
+    @Test
+    @DisplayName("F33: a load ends after one pass, although its changes exceed both the budget and the log")
+    void loadEndsAlthoughItsChangesExceedTheBudgetAndTheLog() {
+        MemoryBudget.of(backend).setLimit(200_000);
+        busy = true;
+        backend.holdsStart = true;
+        Copy copy = new Copy();
+        MapReplica<String> replica = map.replica();
+        map.follow(Scope.entries(), Version.ABSENT, copy::apply);
+
+        backend.followers.forEach(Follower::start);
+
+        eventually().untilAsserted(() -> assertThat(copy.entries).isEqualTo(stored()));
+        assertThat(versionsOf(replica.entries())).isEqualTo(stored());
+        assertThat(backend.loads).hasValue(1);
+        assertThat(Nodes.listeners(node)).singleElement().matches(listener -> listener.resets() == 1);
+    }
+
+    @Test
+    @DisplayName("F33: the load of a listener of snapshots ends after one pass too")
+    void loadOfAListenerOfSnapshotsEnds() {
+        MemoryBudget.of(backend).setLimit(200_000);
+        busy = true;
+        MapRecorder<String> listener = new MapRecorder<>();
+
+        map.follow(Scope.entries(), Version.ABSENT, listener);
+
+        eventually().untilAsserted(() -> assertThat(versionsOf(listener.entries())).isEqualTo(stored()));
+        assertThat(backend.loads).hasValue(1);
+    }
+
+    @Test
+    @DisplayName("F32: replicas and lambdas share one load, whenever they start")
+    void replicasAndLambdasShareOneLoad() {
+        List<Copy> copies = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            Copy copy = new Copy();
+            copies.add(copy);
+            map.follow(Scope.entries(), Version.ABSENT, copy::apply);
+            writer.put("key" + i, "later");
+            assertThat(map.replica().entries()).hasSize(ENTRIES);
+        }
+
+        eventually().untilAsserted(() -> assertThat(copies).allMatch(copy -> copy.entries.equals(stored())));
+        assertThat(backend.loads).hasValue(1);
+    }
+
+    @Test
+    @DisplayName("F32: entry handles load no other entry, and read a gap in the feed once")
+    void entryHandlesReadAGapOnce() {
+        List<DistributedSync<String>> handles =
+                IntStream.range(0, 200).mapToObj(i -> map.sync("key" + i)).toList();
+        backend.followers.forEach(Follower::disconnected);
+        backend.dropsCommits = true;
+        IntStream.range(0, 100).forEach(i -> writer.put("key" + i, "later"));
+
+        backend.followers.forEach(Follower::connected);
+
+        assertThat(handles.subList(0, 100)).allMatch(handle -> handle.get().equals("later"));
+        assertThat(backend.logChanges).hasValue(100);
+        assertThat(backend.loads).hasValue(0);
+    }
+
+    private Map<String, Version> stored() {
+        Map<String, Version> versions = new HashMap<>();
+        writer.readAllAsync("").join().entries().forEach(entry -> versions.put(entry.key(), entry.versioned().version()));
+        return versions;
+    }
+
+    private static Map<String, Version> versionsOf(Map<String, Versioned<String>> entries) {
+        Map<String, Version> versions = new HashMap<>();
+        entries.forEach((key, entry) -> versions.put(key, entry.version()));
+        return versions;
+    }
+
+    /** The entries of an application that only applies changes. */
+    private static final class Copy {
+
+        final Map<String, Version> entries = new ConcurrentHashMap<>();
+        final Queue<Version> versions = new ConcurrentLinkedQueue<>();
+        final AtomicInteger inferredRemovals = new AtomicInteger();
+
+        void apply(List<MapChange<String>> changes) {
+            for (MapChange<String> change : changes) {
+                Versioned<String> state = change.versioned();
+                versions.add(state.version());
+                inferredRemovals.addAndGet(change.removalInferred() ? 1 : 0);
+                entries.compute(change.key(), (key, former) -> state.present() ? state.version() : null);
+            }
+        }
+    }
+
+    /** Reads the local store as a remote one, and counts that. */
+    private final class CountingBackend extends AbstractSyncBackend {
+
+        final List<Follower> followers = new CopyOnWriteArrayList<>();
+        final AtomicInteger loads = new AtomicInteger();
+        final AtomicInteger pages = new AtomicInteger();
+        final AtomicInteger logChanges = new AtomicInteger();
+        volatile boolean holdsStart;
+        volatile boolean dropsCommits;
+
+        CountingBackend() {
+            super(BackendInfo.of("counting"), new VirtualTime());
+        }
+
+        @Override
+        protected CompletionStage<Page> doRead(String topic, Selection selection) {
+            if (selection instanceof Selection.Range range && range.after() == null) {
+                loads.incrementAndGet();
+            } else if (busy && pages.incrementAndGet() <= MAX_BUSY_PAGES) {
+                makeTraffic();
+            }
+            return store.read(topic, selection);
+        }
+
+        @Override
+        protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
+            return store.history(topic, after, limit).thenApply(page -> {
+                logChanges.addAndGet(page instanceof History.Changes found ? found.changes().size() : 0);
+                return page;
+            });
+        }
+
+        @Override
+        protected Runnable attach(String topic, Scope scope, Follower follower) {
+            followers.add(follower);
+            var feed = store.follow(topic, writer.read(Selection.none()).head(), Scope.log(), new ChangeListener() {
+                @Override
+                public void onChanges(List<Change> changes) {
+                    if (!dropsCommits) {
+                        follower.live(changes);
+                    }
+                }
+
+                @Override
+                public void onSnapshot(Page page) {}
+
+                @Override
+                public void onReset(Version from, Version to) {}
+
+                @Override
+                public void onState(FeedState state) {}
+            });
+            follower.connected();
+            if (!holdsStart) {
+                follower.start();
+            }
+            return feed::close;
+        }
+
+        @Override
+        protected CompletionStage<CommitResult> doCommit(Commit commit) {
+            return store.commit(commit);
+        }
+
+        @Override
+        protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
+            return store.keepAlive(leases);
+        }
+
+        @Override
+        protected void doClose() {}
+    }
+}
