@@ -4,8 +4,8 @@ package io.distsync;
 public enum Delivery {
 
     /**
-     * Delivers every change in order through a bounded buffer. If the buffer overflows, the listener receives one
-     * reset.
+     * Delivers every change in order through a bounded buffer. If the buffer overflows, the listener continues from the log. It
+     * receives one reset if the log lacks its next change, or if the service has an explicit listener buffer.
      */
     EVERY,
 

@@ -18,7 +18,8 @@ public interface MapListener<V> {
      * newer than the head, because a large snapshot is read in pages. Skip a change that is not newer than its entry.
      *
      * <p>A listener that does not override this method, such as a lambda, receives each snapshot through {@link #onChanges}: a
-     * write for each entry that is new to the listener, and a delete for each entry that has vanished.
+     * write for each entry that is new to the listener, and an {@linkplain MapChange#removalInferred inferred} delete for each
+     * entry that has vanished.
      */
     default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {}
 
@@ -28,8 +29,8 @@ public interface MapListener<V> {
     void onChanges(List<MapChange<V>> changes) throws Exception;
 
     /**
-     * Signals that the listener has missed the changes between two positions, because it was too slow or because the
-     * log was trimmed, lost or rewound. A snapshot follows, except in the log scope.
+     * Signals that the listener has missed the changes between two positions, because the log was trimmed, lost or
+     * rewound before the listener had received them, or because it overflowed an explicit listener buffer. A snapshot follows, except in the log scope.
      */
     default void onReset(Version from, Version to) throws Exception {}
 

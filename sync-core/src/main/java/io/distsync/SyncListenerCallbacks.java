@@ -28,8 +28,8 @@ public interface SyncListenerCallbacks<T> {
     void onChange(Versioned<T> state) throws Exception;
 
     /**
-     * Signals that the listener may have missed changes, because it fell behind by more than the listener buffer or
-     * because the log was trimmed, lost or rewound. Only listeners with {@link Delivery#EVERY} are reset. The default
+     * Signals that the listener may have missed changes, because the log was trimmed, lost or rewound before it had received
+     * them, because it overflowed an explicit listener buffer, or because its registration could not wait for the first load. Only listeners with {@link Delivery#EVERY} are reset. The default
      * implementation calls {@code onChange(current)}.
      *
      * @param from the last version that this listener received

@@ -176,6 +176,11 @@ public interface SyncMap<V> extends AutoCloseable {
      * Delivers the changes in the scope after a position to the listener. {@link Version#ABSENT} starts with a
      * snapshot, or at the beginning of the log in the log scope. This method does not wait, so the snapshot can include
      * commits that follow its return.
+     *
+     * <p>The exception is a listener that resumes all entries from a position and implements only {@link MapListener#onChanges}, such as a
+     * lambda. Nothing could tell it of a gap, so this method waits for the store as a first read does.
+     *
+     * @throws io.distsync.error.SkippedChangesException if the log no longer has the position of such a listener
      */
     Subscription follow(Scope scope, Version after, MapListener<V> listener);
 

@@ -120,7 +120,8 @@ class BusyMapTest {
 
         map.follow(Scope.entries(), Version.ABSENT, listener);
 
-        eventually().untilAsserted(() -> assertThat(versionsOf(listener.entries())).isEqualTo(stored()));
+        eventually()
+                .untilAsserted(() -> assertThat(versionsOf(listener.entries())).isEqualTo(stored()));
         assertThat(backend.loads).hasValue(1);
     }
 
@@ -158,7 +159,10 @@ class BusyMapTest {
 
     private Map<String, Version> stored() {
         Map<String, Version> versions = new HashMap<>();
-        writer.readAllAsync("").join().entries().forEach(entry -> versions.put(entry.key(), entry.versioned().version()));
+        writer.readAllAsync("")
+                .join()
+                .entries()
+                .forEach(entry -> versions.put(entry.key(), entry.versioned().version()));
         return versions;
     }
 
@@ -212,7 +216,8 @@ class BusyMapTest {
         @Override
         protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
             return store.history(topic, after, limit).thenApply(page -> {
-                logChanges.addAndGet(page instanceof History.Changes found ? found.changes().size() : 0);
+                logChanges.addAndGet(
+                        page instanceof History.Changes found ? found.changes().size() : 0);
                 return page;
             });
         }

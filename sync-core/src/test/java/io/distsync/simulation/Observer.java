@@ -20,6 +20,7 @@ abstract class Observer {
     private final boolean slow;
     private final long epochAfterLossAtOpening;
     private @Nullable AutoCloseable handle;
+    private boolean hurries;
     private boolean inCall;
     private boolean closed;
 
@@ -52,6 +53,11 @@ abstract class Observer {
         return slow;
     }
 
+    /** Lets a slow listener work off its backlog without further delays. */
+    final void hurry() {
+        hurries = true;
+    }
+
     final void onOpened(AutoCloseable opened) {
         handle = opened;
     }
@@ -79,7 +85,7 @@ abstract class Observer {
         check(!closed, "F11", "is called after close()");
         check(!inCall, "F27", "is called by two threads at once");
         checks.run();
-        if (slow && world.random.nextInt(CALLS_PER_BLOCK) == 0) {
+        if (slow && !hurries && world.random.nextInt(CALLS_PER_BLOCK) == 0) {
             inCall = true;
             node.process.sleep(world.between(0, 2L * CALLS_PER_BLOCK * world.sizes.slowCallMillis()));
             inCall = false;
@@ -88,7 +94,8 @@ abstract class Observer {
 
     /** Checks that a reset has a reason: the listener lags by at least this many changes, or the store has lost history. */
     final void checkResetIsNeeded(Version from, int lag) {
-        boolean wasCatchingUpWithLostCommits = slow && world.store.epochAfterLoss() > epochAfterLossAtOpening;
+        boolean wasCatchingUpWithLostCommits =
+                world.sizes.listenerBuffer() == 0 && world.store.epochAfterLoss() > epochAfterLossAtOpening;
         check(
                 wasCatchingUpWithLostCommits
                         || world.store.hasLostCommitsSince(from)

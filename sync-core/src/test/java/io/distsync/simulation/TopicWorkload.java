@@ -87,6 +87,7 @@ abstract class TopicWorkload implements Workload {
         int changes = journal.after(headWhenHealthy).size();
         world.check(changes > 0, topic.name(), "store", "S38: a healthy store receives no write");
         observers.stream().filter(Observer::isOpen).forEach(observer -> observer.checkHasReached(headWhenHealthy));
+        observers.forEach(Observer::hurry);
         for (SimulatedNode node : world.nodes) {
             checkReads(node, counts(node).since(countsWhenHealthy.getOrDefault(node, Counts.NONE)), changes);
         }

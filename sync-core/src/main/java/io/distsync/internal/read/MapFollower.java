@@ -146,8 +146,10 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
             pending = new Load<>(format, page.head());
             load = pending;
             position = page.head();
+            if (firstLoad.started() && !position.isAbsent()) {
+                items.publish(new MapItem.Reset<>(Version.ABSENT, position, ResetCause.LATE_START, true));
+            }
             items.append(pending.snapshot(), Broadcast.SIGNAL_BYTES);
-            firstLoad.started();
         }
         pending.add(page, this::report);
         firstLoad.advance(page.entries().size());

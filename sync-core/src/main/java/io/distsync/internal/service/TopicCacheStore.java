@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * topic. A message is a value with these lines: the sender, the settling time in milliseconds, the cache and its keys.
  * A message without keys clears the cache.
  *
- * <p>This class follows the backend directly. A {@link MapListener} would overflow during a burst of this node's own
+ * <p>This class follows the backend directly. A {@link MapListener} could overflow during a burst of this node's own
  * writes, and its reset would empty all caches.
  */
 public final class TopicCacheStore implements CacheStore, InvalidationMessages {
