@@ -157,6 +157,20 @@ class BusyMapTest {
         assertThat(backend.loads).hasValue(0);
     }
 
+    @Test
+    @DisplayName("F34: local mode estimates the size of the objects that wait for a listener")
+    void localModeEstimatesTheSizeOfWaitingObjects() {
+        Gate gate = new Gate();
+        writer.follow(Scope.log(), writer.read(Selection.none()).head(), changes -> gate.pass());
+        writer.put("large", "");
+        gate.awaitArrival();
+
+        IntStream.range(0, 100).forEach(i -> writer.put("large", "x".repeat(10_000)));
+
+        assertThat(MemoryBudget.of(store).used()).isBetween(800_000L, 1_200_000L);
+        gate.open();
+    }
+
     private Map<String, Version> stored() {
         Map<String, Version> versions = new HashMap<>();
         writer.readAllAsync("")

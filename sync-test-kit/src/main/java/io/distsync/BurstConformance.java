@@ -41,7 +41,7 @@ abstract class BurstConformance {
         Queue<MapChange<Counter>> received = new ConcurrentLinkedQueue<>();
         MapRecorder<Counter> onSnapshots = new MapRecorder<>() {
             @Override
-            public void onSnapshot(List<MapEntry<Counter>> snapshot, Version head) {
+            public synchronized void onSnapshot(List<MapEntry<Counter>> snapshot, Version head) {
                 gate.pass();
                 super.onSnapshot(snapshot, head);
             }

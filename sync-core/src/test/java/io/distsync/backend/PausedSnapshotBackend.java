@@ -14,6 +14,8 @@ public final class PausedSnapshotBackend extends ForwardingSyncBackend {
     /** A number of entries that needs more than one page. */
     public static final int ENTRIES = 300;
 
+    private static final int PAGE_SIZE = 256;
+
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
 
     /** The local store reads the first page before {@code follow} returns. */
@@ -49,9 +51,11 @@ public final class PausedSnapshotBackend extends ForwardingSyncBackend {
     }
 
     private CompletionStage<Page> readPage(String topic, Selection selection) {
-        return selection instanceof Selection.Range range && range.after() != null
-                ? resumed.thenCompose(unused -> read(topic, selection))
-                : read(topic, selection);
+        if (!(selection instanceof Selection.Range range)) {
+            return read(topic, selection);
+        }
+        Selection page = new Selection.Range(range.prefix(), range.after(), PAGE_SIZE, range.order());
+        return range.after() == null ? read(topic, page) : resumed.thenCompose(unused -> read(topic, page));
     }
 
     private record LiveFeed(Follower follower) implements ChangeListener {

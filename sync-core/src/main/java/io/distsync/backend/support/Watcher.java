@@ -7,16 +7,13 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
-import io.distsync.backend.Selection;
 import io.distsync.internal.backend.feed.Commits;
 import io.distsync.internal.concurrent.SharedQueue;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -55,14 +52,11 @@ final class Watcher {
 
     private final SharedFeed feed;
     private final Sequencer sequencer;
-    private final Scope scope;
+    private final ScopeFilter scope;
     private final GuardedListener listener;
     private final RetryingReader reader;
     private final Consumer<Watcher> onProgress;
     private final Deque<Version> pageHeads = new ArrayDeque<>(0);
-
-    /** The last delivered version of each key that is known to exist. Only a key scope has them. */
-    private final Map<String, Version> keyVersions = new HashMap<>(0);
 
     private Phase phase = Phase.READING;
 
@@ -95,7 +89,7 @@ final class Watcher {
         this.feed = feed;
         this.sequencer = feed.sequencer();
         this.position = after;
-        this.scope = scope;
+        this.scope = new ScopeFilter(scope);
         this.listener = listener;
         this.reader = new RetryingReader(events, scheduler, feed::logReadFailure);
         this.onProgress = onProgress;
@@ -105,13 +99,12 @@ final class Watcher {
         return phase;
     }
 
-    /** Returns the keys of a key scope, and no keys for any other scope. */
     Set<String> keys() {
-        return scope instanceof Scope.Keys keys ? keys.keys() : Set.of();
+        return scope.keys();
     }
 
     void start() {
-        if (scope instanceof Scope.Log || !position.isAbsent()) {
+        if (!scope.hasSnapshots() || !position.isAbsent()) {
             readLog();
         } else {
             readFirstPage(this::onFirstPage);
@@ -140,13 +133,7 @@ final class Watcher {
     /** Delivers the changes in scope of the next commit that has any. */
     void deliver(List<Change> commit) {
         position = Commits.end(commit);
-        List<Change> changes = commit;
-        if (scope instanceof Scope.Keys keys) {
-            changes = Commits.ofKeys(commit, keys.keys());
-            for (Change change : changes) {
-                keyVersions.compute(change.key(), (key, former) -> change.isTombstone() ? null : change.version());
-            }
-        }
+        List<Change> changes = scope.pass(commit);
         if (!changes.isEmpty()) {
             listener.call(ChangeListener::onChanges, changes);
         }
@@ -176,7 +163,7 @@ final class Watcher {
         pageHeads.clear();
         lastKey = null;
         retry(() -> {
-            if (scope instanceof Scope.Log) {
+            if (!scope.hasSnapshots()) {
                 notifyReset(from, gone.oldest());
                 position = gone.oldest();
                 readLog();
@@ -211,10 +198,7 @@ final class Watcher {
     }
 
     private CompletionStage<Page> requestPage(@Nullable String afterKey) {
-        Selection selection = scope instanceof Scope.Keys keys
-                ? Selection.keys(List.copyOf(keys.keys()))
-                : new Selection.Range("", afterKey, feed.source().pageSize(), Selection.Order.ASCENDING);
-        return feed.source().state().read(selection);
+        return feed.source().state().read(scope.page(afterKey, feed.source().pageSize()));
     }
 
     private static Version headOf(Page page) {
@@ -224,14 +208,9 @@ final class Watcher {
         return page.head();
     }
 
-    /** Keys that all exist in their known versions have missed nothing. An absent key may have been created and deleted. */
+    /** Spares the listener a reset if it has missed nothing, and if the versions that it sees do not decrease. */
     private void reload(Version from, Page page) {
-        boolean unchanged = scope instanceof Scope.Keys
-                && !position.isNewerThan(
-                        page.head()) // The versions that a listener sees never decrease without a reset.
-                && page.entries().size() == keys().size()
-                && page.entries().stream().allMatch(entry -> entry.version().equals(keyVersions.get(entry.key())));
-        if (unchanged) {
+        if (scope.isUnchangedIn(page) && !position.isNewerThan(page.head())) {
             position = page.head();
             proceed();
         } else {
@@ -242,10 +221,7 @@ final class Watcher {
 
     private void onFirstPage(Page page) {
         position = page.head();
-        if (scope instanceof Scope.Keys) {
-            keyVersions.clear();
-            page.entries().forEach(entry -> keyVersions.put(entry.key(), entry.version()));
-        }
+        scope.pass(page);
         onPage(page);
     }
 

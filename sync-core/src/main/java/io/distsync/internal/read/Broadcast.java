@@ -26,7 +26,7 @@ final class Broadcast<E> {
     static final long FAILURE_BYTES = 4_096;
 
     /** Local mode encodes one in this number of waiting values to learn their size. */
-    private static final int SAMPLE_INTERVAL = 256;
+    private static final int SAMPLE_INTERVAL = 64;
 
     private static final int FIRST_SAMPLE = 8;
 
@@ -75,15 +75,15 @@ final class Broadcast<E> {
     /** Estimates the memory that a change takes in this buffer. */
     long bytesOf(Change change) {
         Payload payload = change.payload();
+        long known = Commits.bytes(change);
         if (payload == null || payload.knownSize() >= 0) {
-            return Commits.bytes(change);
+            return known;
         }
         if (queue != null && queue.size() >= FIRST_SAMPLE && isBoundedByBudget(context) && --untilSample < 0) {
             untilSample = SAMPLE_INTERVAL;
             sampledBytes = encodedSize(payload);
-            return Commits.bytes(change);
         }
-        return Commits.bytes(change) + sampledBytes;
+        return known + sampledBytes;
     }
 
     private long encodedSize(Payload payload) {

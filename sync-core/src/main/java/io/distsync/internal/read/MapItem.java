@@ -114,7 +114,7 @@ sealed interface MapItem<V> {
     record Changes<V>(List<Changed<V>> changes, List<Throwable> failures, Map<String, String> headers, Version end)
             implements MapItem<V> {
 
-        /** @param skipped receives each change that cannot be decoded */
+        /** Decodes a commit, and passes each change that cannot be decoded to the callback. */
         static <V> Changes<V> decode(
                 TopicFormat<V> format, List<Change> commit, BiConsumer<Change, UndecodableStateException> skipped) {
             List<Changed<V>> decoded = new ArrayList<>(commit.size());

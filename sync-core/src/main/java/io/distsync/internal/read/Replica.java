@@ -8,14 +8,12 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
-import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
-import io.distsync.internal.context.UndecodableValues;
 import io.distsync.internal.deployment.Rewinds;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
@@ -32,12 +30,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The live local copy of a topic or of one entry, shared by all handles of one node. A replica owns the subscription and the lock. It
- * applies each event to the {@link ReplicaState}, publishes the result through the {@link StateHub} and the {@link MapHub}, and updates the
+ * applies each event to the {@link ReplicaState}, publishes the result to the {@link ReplicaListeners}, and updates the
  * {@link ViewStatus}.
  *
  * @param <T> the type of the topic's values
  */
-final class Replica<T> implements MergingListener, ReplicaState.Events<T>, LocalView {
+final class Replica<T> implements MergingListener, LocalView {
 
     /*
      * Threads. The subscription calls the ChangeListener methods one at a time, and the pipeline calls acknowledged(). The
@@ -51,8 +49,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
     private final ServiceContext context;
     private final ReplicaState<T> state;
     private final ViewContents<T> contents;
-    private final StateHub<T> stateListeners;
-    private final MapHub<T> mapListeners;
+    private final ReplicaListeners<T> listeners;
     private final ViewSize size;
     private final ViewStatus status;
     private final FirstLoad firstLoad;
@@ -87,8 +84,12 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
         this.contents = state.contents();
         this.status = new ViewStatus(context);
         this.firstLoad = new FirstLoad(context, "topic", format.givenName());
-        this.stateListeners = new StateHub<>(this, key, state, format, context);
-        this.mapListeners = new MapHub<>(this, state, format, firstLoad, context);
+        this.listeners = new ReplicaListeners<>(
+                new StateHub<>(this, key, state, format, context),
+                new MapHub<>(this, state, format, firstLoad, context),
+                format,
+                firstLoad,
+                context);
         this.size = new ViewSize(context);
     }
 
@@ -154,11 +155,11 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
     }
 
     StateHub<T> stateListeners() {
-        return stateListeners;
+        return listeners.ofState();
     }
 
     MapHub<T> mapListeners() {
-        return mapListeners;
+        return listeners.ofMap();
     }
 
     /** A handle keeps the contents, which saves one load in each read. */
@@ -280,7 +281,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
         if (closed) {
             return;
         }
-        state.applyPage(page, this);
+        state.applyPage(page, listeners);
         firstLoad.advance(page.entries().size());
         int entries = state.size();
         page.entries().forEach(entry -> size.add(entry.key(), entry.payload(), entries));
@@ -293,11 +294,11 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
         if (closed) {
             return;
         }
-        if (state.applyCommit(changes, this)) {
-            stateListeners.publish();
+        if (state.applyCommit(changes, listeners)) {
+            listeners.ofState().publish();
             signalAll();
         }
-        mapListeners.publishCommit(changes);
+        listeners.ofMap().publishCommit(changes);
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
             if (!change.key().isEmpty()) {
@@ -310,7 +311,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
     private void finishEvent() {
         RejectedException refusal = size.refusal(format.givenName(), state.size());
         if (refusal == null) {
-            state.completeLoadIfDue(this);
+            state.completeLoadIfDue(listeners);
             updateStatus();
         } else {
             refuse(refusal);
@@ -322,9 +323,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
         onState(FeedState.STALE);
         closed = true;
         state.clear();
-        stateListeners.appendFailure(refusal, Version.ABSENT);
-        stateListeners.publish();
-        mapListeners.publishRefusal(refusal);
+        listeners.onRefused(refusal);
         context.dispatcher().execute(this::close);
     }
 
@@ -345,7 +344,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
                         format.givenName(),
                         from,
                         to);
-        mapListeners.publishReset(from, to, ResetCause.HISTORY_GONE);
+        listeners.ofMap().publishReset(from, to, ResetCause.HISTORY_GONE);
     }
 
     @Override
@@ -354,39 +353,6 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
             signalAll();
             updateStatus();
         }
-    }
-
-    // Called by the state.
-
-    @Override
-    public void onStateChange(ViewValue<T> next, Change change) {
-        stateListeners.append(next, change);
-    }
-
-    @Override
-    public Throwable onUndecodable(String entryKey, Version version, UndecodableStateException reason) {
-        Throwable error = UndecodableValues.report(context, format, entryKey, version, reason);
-        if (entryKey.isEmpty()) {
-            stateListeners.appendFailure(error, version);
-        }
-        mapListeners.rememberError(entryKey, error);
-        return error;
-    }
-
-    @Override
-    public void onLoadStarted(Load<T> load, boolean afterReset) {
-        ResetCause reset = afterReset ? ResetCause.HISTORY_GONE : null;
-        if (firstLoad.started() && !load.position().isAbsent()) {
-            reset = ResetCause.LATE_START;
-            mapListeners.publishReset(Version.ABSENT, load.position(), reset);
-        }
-        stateListeners.publishLoaded(reset);
-        mapListeners.publishSnapshot(load);
-    }
-
-    @Override
-    public void onLoadCompleted(int entries) {
-        mapListeners.publishLoaded(entries);
     }
 
     /** Warns once if the topic has only entries, which a listener of the single state does not receive. */
@@ -421,7 +387,7 @@ final class Replica<T> implements MergingListener, ReplicaState.Events<T>, Local
         checkUse();
         FeedState viewState = state.viewState();
         if (status.change(viewState)) {
-            mapListeners.publishViewState(viewState);
+            listeners.ofMap().publishViewState(viewState);
         }
         if (isLoading && state.hasLoaded()) {
             isLoading = false;

@@ -123,7 +123,7 @@ class SharedQueueTest {
         CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> {
             for (int expected = 0; expected < count; expected++) {
                 while (!reader.hasNext()) {
-                    Thread.yield();
+                    Thread.onSpinWait();
                 }
                 assertThat(reader.next()).isEqualTo(expected);
             }
