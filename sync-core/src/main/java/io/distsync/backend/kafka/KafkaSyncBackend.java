@@ -17,6 +17,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
@@ -84,6 +85,7 @@ public final class KafkaSyncBackend implements SyncBackend {
             scheduler.close();
             throw e;
         }
+        MemoryBudget.share(this, store);
         outbox = store.outbox();
         try {
             broadcaster.start(outbox);

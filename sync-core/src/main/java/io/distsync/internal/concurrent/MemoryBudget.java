@@ -42,6 +42,11 @@ public final class MemoryBudget {
         return BY_STORE.computeIfAbsent(store, absent -> new MemoryBudget());
     }
 
+    /** Gives a backend the budget of the backend to which it delegates its subscriptions. */
+    public static void share(Object store, Object delegate) {
+        BY_STORE.put(store, of(delegate));
+    }
+
     public long limit() {
         return limit;
     }
