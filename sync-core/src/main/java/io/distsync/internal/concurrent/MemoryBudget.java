@@ -29,6 +29,7 @@ public final class MemoryBudget {
     }
 
     private final AtomicLong used = new AtomicLong();
+    private final AtomicLong delayedReads = new AtomicLong();
     private final Set<Backlog> backlogs = new LinkedHashSet<>();
     private volatile long limit =
             Math.max(MIN_BYTES, Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 8));
@@ -88,6 +89,16 @@ public final class MemoryBudget {
 
     public void refund(long bytes) {
         used.addAndGet(-bytes);
+    }
+
+    /** Reports the reply to a read that had to wait for room behind other reads. */
+    public void countDelayedRead() {
+        delayedReads.incrementAndGet();
+    }
+
+    /** Returns a number that grows while the node works through a queue of reads. */
+    public long delayedReads() {
+        return delayedReads.get();
     }
 
     synchronized void add(Backlog backlog) {

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>A view waits once: after the timeout, or after a read has found the store unreachable, no read waits again. A read on an
  * event loop or on an interrupted thread returns immediately, and other threads still wait.
  *
+ * <p>The load may be queued behind the loads of other views. A read therefore waits for another timeout if that queue has moved.
+ *
  * <p>The registration of a listener waits in the same way, because the first contents hide all earlier changes. It does not use up
  * the wait of the first read.
  */
@@ -47,6 +49,9 @@ public final class FirstLoad implements LoadProgress {
 
     /** A backend does not announce that its first connection has failed, so a waiting thread polls. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Ends the wait for a view that cannot load while other views keep the node busy. */
+    private static final int MAX_TIMEOUTS_OF_READ = 12;
 
     private static final int MAX_REPORTED_VIEWS = 100;
 
@@ -227,19 +232,19 @@ public final class FirstLoad implements LoadProgress {
     /** Waits until the view has loaded, or logs why it cannot. Keeps the interrupt flag. Later calls cost one volatile read. */
     public void await() {
         if (!waitIsOver) {
-            awaitOrReport(() -> true, new Deadline());
+            awaitOrReport(() -> true, new Deadline(MAX_TIMEOUTS_OF_READ));
         }
     }
 
-    /** Waits as {@link #await()} does, but neither logs nor throws. */
+    /** Waits for one timeout, and neither logs nor throws. */
     public void awaitQuietly() {
-        var unused = block(() -> true, new Deadline());
+        var unused = block(() -> true, new Deadline(1));
     }
 
     /** Waits as {@link #await()} does, but only while the work that loads the view is running. */
     public void awaitWhile(BooleanSupplier running) {
         if (!waitIsOver) {
-            awaitOrReport(running, new Deadline());
+            awaitOrReport(running, new Deadline(MAX_TIMEOUTS_OF_READ));
         }
     }
 
@@ -275,7 +280,7 @@ public final class FirstLoad implements LoadProgress {
         Deadline shared = null;
         for (FirstLoad load : loads) {
             if (!load.waitIsOver) {
-                shared = shared == null ? load.new Deadline() : shared;
+                shared = shared == null ? load.new Deadline(1) : shared;
                 wait.accept(load, shared);
             }
         }
@@ -372,16 +377,34 @@ public final class FirstLoad implements LoadProgress {
         return kind + " '" + Text.printable(name) + "'";
     }
 
-    /** One timeout from now. The system clock also counts, because the service's clock may stand still in a test. */
+    /** One timeout from now, which may repeat. The system clock also counts, because the service's clock may stand still in a test. */
     private final class Deadline {
 
         private final TimeSource system = TimeSource.system();
-        private final long systemNanos =
-                system.nanos() + context.settings().timeout().toNanos();
-        private final long serviceNanos = context.deadlineNanos();
+        private int timeoutsLeft;
+        private long systemNanos;
+        private long serviceNanos;
+        private long delayedReads;
+
+        Deadline(int maxTimeouts) {
+            timeoutsLeft = maxTimeouts;
+            startTimeout();
+        }
+
+        private void startTimeout() {
+            timeoutsLeft--;
+            systemNanos = system.nanos() + context.settings().timeout().toNanos();
+            serviceNanos = context.deadlineNanos();
+            delayedReads = context.memoryBudget().delayedReads();
+        }
 
         long remainingNanos() {
-            return Math.min(serviceNanos - context.time().nanos(), systemNanos - system.nanos());
+            long remaining = Math.min(serviceNanos - context.time().nanos(), systemNanos - system.nanos());
+            if (remaining > 0 || timeoutsLeft == 0 || context.memoryBudget().delayedReads() == delayedReads) {
+                return remaining;
+            }
+            startTimeout();
+            return remainingNanos();
         }
     }
 }

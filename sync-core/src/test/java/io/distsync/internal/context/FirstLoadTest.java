@@ -14,7 +14,9 @@ import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.service.RecipeMap;
+import io.distsync.time.TimeSource;
 import io.distsync.time.VirtualTime;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +96,38 @@ class FirstLoadTest {
         assertThat(opened).isNotDone();
         load.loaded();
         assertThat(opened).succeedsWithin(BOUND);
+    }
+
+    @Test
+    void aReadWaitsForAtMostTwelveTimeoutsWhileOtherLoadsAdvance() {
+        AtomicLong hours = new AtomicLong();
+        TimeSource racing = new TimeSource() {
+            @Override
+            public long nanos() {
+                MemoryBudget.of(backend.unwrap()).countDelayedRead();
+                return Duration.ofHours(hours.get()).toNanos();
+            }
+
+            @Override
+            public long epochMillis() {
+                return 0;
+            }
+        };
+        SyncBackend polled = new ForwardingSyncBackend(backend) {
+            @Override
+            public BackendInfo info() {
+                hours.incrementAndGet();
+                return info;
+            }
+        };
+        try (SyncService busy =
+                SyncService.builder(polled).time(racing).timeout(CALL_TIMEOUT).build()) {
+            FirstLoad queued = open(busy);
+            long before = hours.get();
+            queued.await();
+            assertThat(hours.get() - before).as("timeouts, one for each poll").isEqualTo(12);
+        }
+        assertWarnedOnce("sync.timeout");
     }
 
     @Test
