@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,8 @@ public final class CountingProxy implements AutoCloseable {
 
     private volatile long requestDelayNanos;
     private volatile long replyDelayNanos;
+    private volatile long bitsPerSecond = Long.MAX_VALUE;
+    private final AtomicLong peakBacklog = new AtomicLong();
     private volatile boolean closed;
 
     private CountingProxy(InetSocketAddress address, int port, Protocol protocol) throws IOException {
@@ -92,6 +95,16 @@ public final class CountingProxy implements AutoCloseable {
     public void delay(Duration delay) {
         requestDelayNanos = protocol == Protocol.OTHER ? delay.toNanos() / 2 : 0;
         replyDelayNanos = delay.toNanos() - requestDelayNanos;
+    }
+
+    /** Limits the speed of each direction of each connection. */
+    public void bandwidth(long bitsPerSecond) {
+        this.bitsPerSecond = bitsPerSecond;
+    }
+
+    /** Returns the largest number of bytes that were on their way in one direction of a connection. */
+    public long peakBacklog() {
+        return peakBacklog.get();
     }
 
     /** Returns the number of open connections. */
@@ -201,7 +214,7 @@ public final class CountingProxy implements AutoCloseable {
     }
 
     /** Bytes on their way, or the end of the stream if they are null. */
-    private record Chunk(@Nullable ByteBuffer bytes, long dueNanos) {}
+    private record Chunk(@Nullable ByteBuffer bytes, int size, long dueNanos) {}
 
     /** One direction of a connection. */
     private final class Pipe {
@@ -213,6 +226,11 @@ public final class CountingProxy implements AutoCloseable {
 
         /** Guarded by this pipe. A flush is scheduled unless the queue is empty. */
         private final Queue<Chunk> chunks = new ArrayDeque<>();
+
+        private long backlog; // guarded by this pipe
+
+        /** The time at which the link has carried all bytes so far. Only the reading thread uses it. */
+        private long idleAtNanos = System.nanoTime();
 
         Pipe(SocketChannel from, SocketChannel to, Consumer<ByteBuffer> counter, LongSupplier delay) {
             this.from = from;
@@ -228,14 +246,16 @@ public final class CountingProxy implements AutoCloseable {
         }
 
         void read(SelectionKey key) {
-            long due = System.nanoTime() + delay.getAsLong();
+            long now = System.nanoTime();
             ByteBuffer bytes = receive();
             if (bytes == null) {
                 key.cancel();
             } else {
                 counter.accept(bytes.duplicate());
             }
-            send(new Chunk(bytes, due));
+            int size = bytes == null ? 0 : bytes.remaining();
+            idleAtNanos = now + Math.max(0, idleAtNanos - now) + TimeUnit.SECONDS.toNanos(8L * size) / bitsPerSecond;
+            send(new Chunk(bytes, size, idleAtNanos + delay.getAsLong()));
         }
 
         private @Nullable ByteBuffer receive() {
@@ -251,6 +271,8 @@ public final class CountingProxy implements AutoCloseable {
 
         private synchronized void send(Chunk chunk) {
             chunks.add(chunk);
+            backlog += chunk.size();
+            peakBacklog.accumulateAndGet(backlog, Math::max);
             if (chunks.size() == 1) {
                 flush();
             }
@@ -265,7 +287,7 @@ public final class CountingProxy implements AutoCloseable {
                     timer.schedule(this::flush, early > 0 ? early : RETRY_NANOS, TimeUnit.NANOSECONDS);
                     return;
                 }
-                chunks.remove();
+                backlog -= chunks.remove().size();
             }
         }
 
