@@ -60,10 +60,8 @@ final class Feed {
     /** The last head that Redis announced for delivery by the broadcaster. */
     private Version announced = Version.ABSENT;
 
+    /** The last commit of the broadcaster. A follower detects a gap before it, so the timer only has to detect a missing end. */
     private Version delivered = Version.ABSENT;
-
-    /** Whether a broadcast commit did not link to its predecessor, so that commits may be missing. */
-    private boolean hasGap;
 
     private boolean awaiting;
 
@@ -74,12 +72,12 @@ final class Feed {
         this.topic = topic;
     }
 
-    void add(Follower follower, Scope scope) {
-        followers.add(follower, scope);
+    void add(Follower follower) {
+        followers.add(follower, Scope.log());
     }
 
-    boolean remove(Follower follower, Scope scope) {
-        followers.remove(follower, scope);
+    boolean remove(Follower follower) {
+        followers.remove(follower, Scope.log());
         return followers.isEmpty();
     }
 
@@ -137,7 +135,7 @@ final class Feed {
     /** Records that the broadcaster will deliver this head. Returns whether the caller must start the timer. */
     synchronized boolean announce(Version head) {
         announced = head;
-        boolean isFirst = !awaiting && (hasGap || head.isNewerThan(delivered));
+        boolean isFirst = !awaiting && head.isNewerThan(delivered);
         awaiting |= isFirst;
         return isFirst;
     }
@@ -171,10 +169,9 @@ final class Feed {
     private void deliver(List<Change> commit) {
         Version version = commit.get(commit.size() - 1).version();
         synchronized (this) {
-            hasGap |= commit.get(0).previousLink() != delivered.link();
-            delivered = version.isNewerThan(delivered) ? version : delivered;
-            lastHead = delivered;
+            delivered = version;
         }
+        lastHead = version;
         followers.deliver(commit);
     }
 
@@ -187,8 +184,7 @@ final class Feed {
         Version head;
         synchronized (this) {
             head = announced;
-            boolean arrived = !expected.isNewerThan(delivered) && !hasGap;
-            hasGap = false;
+            boolean arrived = !expected.isNewerThan(delivered);
             if (arrived && head.isNewerThan(delivered)) {
                 return head;
             }
@@ -196,14 +192,10 @@ final class Feed {
             if (arrived) {
                 return null;
             }
+            delivered = head;
         }
         gate.forget(version -> !version.isNewerThan(head));
         forEachFollower(follower -> follower.head(head));
-        synchronized (this) {
-            // The followers must receive the head first, because a commit that links to `delivered` is delivered
-            // immediately. The value may move backwards, because a broadcast commit may not belong to this history.
-            delivered = head;
-        }
         return null;
     }
 

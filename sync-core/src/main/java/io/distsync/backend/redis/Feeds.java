@@ -1,7 +1,6 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.Scope;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.Topology;
@@ -100,12 +99,12 @@ final class Feeds implements Server.Listener {
     }
 
     /** Adds a new follower and starts it. */
-    void add(String topic, Scope scope, Follower follower) {
+    void add(String topic, Follower follower) {
         Feed feed;
         synchronized (this) {
             Feed existing = feeds.get(topic);
             feed = existing == null ? new Feed(topic) : existing;
-            feed.add(follower, scope);
+            feed.add(follower);
             if (existing == null) {
                 feeds.put(topic, feed);
                 subscribe(feed);
@@ -117,10 +116,10 @@ final class Feeds implements Server.Listener {
         }
     }
 
-    void remove(String topic, Scope scope, Follower follower) {
+    void remove(String topic, Follower follower) {
         synchronized (this) {
             Feed feed = feeds.get(topic);
-            if (feed != null && feed.remove(follower, scope)) {
+            if (feed != null && feed.remove(follower)) {
                 feeds.remove(topic);
                 Server server = feed.subscribedAt;
                 if (server != null) {

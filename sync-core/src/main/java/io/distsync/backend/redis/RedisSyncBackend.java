@@ -290,8 +290,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
 
     @Override
     protected Runnable attach(String topic, Scope scope, Follower follower) {
-        feeds.add(topic, scope, follower);
-        return () -> feeds.remove(topic, scope, follower);
+        feeds.add(topic, follower);
+        return () -> feeds.remove(topic, follower);
     }
 
     @Override
