@@ -3,7 +3,6 @@ package io.distsync.backend.redis.internal.connection;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.concurrent.CompletionStage;
 
@@ -16,11 +15,11 @@ public record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
 
     /** Opens a connection for commands or for {@link Confirmations}. */
     CompletionStage<StatefulRedisConnection<byte[], byte[]>> commands() {
-        return client.connectAsync(ByteArrayCodec.INSTANCE, uri);
+        return client.connectAsync(new CountingCodec(), uri);
     }
 
     CompletionStage<StatefulRedisPubSubConnection<byte[], byte[]>> channels() {
-        return client.connectPubSubAsync(ByteArrayCodec.INSTANCE, uri);
+        return client.connectPubSubAsync(new CountingCodec(), uri);
     }
 
     /** Returns the name of the server for messages. It contains no credentials. */

@@ -51,7 +51,9 @@ public record Session(
     }
 
     CompletionStage<List<?>> evalsha(Kind kind, byte[][] keys, byte[][] arguments) {
-        return commands().evalsha(script(kind).digest(), ScriptOutputType.MULTI, keys, arguments);
+        var command = CountingCodec.of(commandConnection).evalsha(script(kind).digest(), keys, arguments);
+        var unused = commandConnection.dispatch(command);
+        return command.thenApply(reply -> reply);
     }
 
     CompletionStage<List<?>> eval(Kind kind, byte[][] keys, byte[][] arguments) {
