@@ -14,7 +14,6 @@ import io.distsync.backend.Turns;
 import io.distsync.backend.redis.internal.cache.CacheNames;
 import io.distsync.backend.redis.internal.cache.RedisCacheStore;
 import io.distsync.backend.redis.internal.connection.ClusterTopology;
-import io.distsync.backend.redis.internal.connection.ConcurrencyLimit;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.DriverSettings;
 import io.distsync.backend.redis.internal.connection.Failures;
@@ -35,6 +34,7 @@ import io.distsync.backend.redis.internal.script.Versions;
 import io.distsync.backend.redis.internal.sentinel.SentinelTopology;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -88,18 +88,11 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
 
     private static final long EVENT_CAPACITY = 1L << 30;
 
-    /**
-     * This many reads take a server a few milliseconds. Without a limit, ten thousand subscriptions that start together
-     * would block it for seconds.
-     */
-    private static final int MAX_FOLLOWER_READS = 128;
-
     private final Names names;
     private final Scheduler scheduler;
     private final int maxPayloadBytes;
     private final boolean waitsForReplicas;
     private final Feeds feeds;
-    private final ConcurrencyLimit followerReads = new ConcurrencyLimit(MAX_FOLLOWER_READS);
     private final Topology topology;
     private final RedisTurns turns;
     private final TopicScripts scripts;
@@ -128,7 +121,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         feeds.setTopology(topology);
         TopicRouter router = new TopicRouter(topology, names, this::isClosed);
         turns = new RedisTurns(router, names, feeds, this, scheduler);
-        scripts = new TopicScripts(router, names, turns);
+        scripts = new TopicScripts(router, names, turns, new BoundedReads(MemoryBudget.of(this), builder.time));
         renewals = new LeaseRenewals(router, names);
         clock = new ServerClock(topology, names);
         outbox = builder.broadcaster == null
@@ -295,8 +288,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
     }
 
     @Override
-    protected <R> CompletionStage<R> readForFollower(Supplier<CompletionStage<R>> read) {
-        return followerReads.submit(read);
+    protected CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
+        return scripts.readSnapshotPage(topic, selection);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.TopicRouter;
 import io.distsync.backend.redis.internal.script.AppendScript;
@@ -20,6 +21,8 @@ import io.distsync.version.Version;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * Runs the right script for a commit or a read. {@link FastPath} selects a fast script by the shape of the request.
@@ -27,14 +30,18 @@ import java.util.concurrent.CompletionStage;
  */
 final class TopicScripts {
 
+    private static final long ANY_SIZE = 0;
+
     private final TopicRouter router;
     private final Names names;
     private final RedisTurns turns;
+    private final BoundedReads reads;
 
-    TopicScripts(TopicRouter router, Names names, RedisTurns turns) {
+    TopicScripts(TopicRouter router, Names names, RedisTurns turns, BoundedReads reads) {
         this.router = router;
         this.names = names;
         this.turns = turns;
+        this.reads = reads;
     }
 
     CompletionStage<CommitResult> commit(Commit commit) {
@@ -93,25 +100,45 @@ final class TopicScripts {
     }
 
     CompletionStage<Page> read(String topic, Selection selection) {
-        return FastPath.supportsRead(selection)
-                ? router.sendIdempotent(topic, server -> readFast(server, topic, selection))
-                : readGeneral(topic, selection);
+        return router.sendIdempotent(
+                topic,
+                server -> runRead(server, topic, selection, ANY_SIZE).thenApply(reply -> Replies.read(topic, reply)));
     }
 
-    private CompletionStage<Page> readFast(Server server, String topic, Selection selection) {
-        return server.run(Kind.PAGE, names.pageKeys(topic), ScriptArguments.page(topic, selection))
+    /** Reads a page of bounded size. A page that announces more entries has at least one. */
+    CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
+        LongFunction<CompletionStage<List<?>>> request =
+                allowance -> router.sendIdempotent(topic, server -> runRead(server, topic, selection, allowance));
+        boolean continues = selection instanceof Selection.Range range && range.after() != null;
+        return parse(
+                        topic,
+                        continues ? reads.readFullPage(request) : reads.read(request),
+                        reply -> Replies.read(topic, reply))
+                .thenCompose(page -> page.more() && page.entries().isEmpty()
+                        ? readSnapshotPage(topic, selection) // The script has only expired entries.
+                        : CompletableFuture.completedFuture(page));
+    }
+
+    private CompletionStage<List<?>> runRead(Server server, String topic, Selection selection, long allowance) {
+        if (!FastPath.supportsRead(selection)) {
+            return server.run(Kind.READ, names.keys(topic), ScriptArguments.read(topic, selection, allowance));
+        }
+        return server.run(Kind.PAGE, names.pageKeys(topic), ScriptArguments.page(topic, selection, allowance))
                 .thenCompose(reply -> Replies.isFallback(reply)
-                        ? readGeneral(topic, selection)
-                        : CompletableFuture.completedFuture(Replies.read(topic, reply)));
+                        ? server.run(Kind.READ, names.keys(topic), ScriptArguments.read(topic, selection, allowance))
+                        : CompletableFuture.completedFuture(reply));
     }
 
-    private CompletionStage<Page> readGeneral(String topic, Selection selection) {
-        return router.runIdempotent(
-                Kind.READ, topic, ScriptArguments.read(topic, selection), reply -> Replies.read(topic, reply));
-    }
-
+    /** Reads a page of bounded size. Followers and listeners that have fallen behind both read the log. */
     CompletionStage<History> history(String topic, Version after, int limit) {
-        byte[][] arguments = ScriptArguments.history(topic, after, limit);
-        return router.runIdempotent(Kind.HISTORY, topic, arguments, reply -> Replies.history(topic, after, reply));
+        CompletionStage<List<?>> read = reads.read(allowance -> router.runIdempotent(
+                Kind.HISTORY, topic, ScriptArguments.history(topic, after, limit, allowance), reply -> reply));
+        return parse(topic, read, reply -> Replies.history(topic, after, reply));
+    }
+
+    private static <R> CompletionStage<R> parse(
+            String topic, CompletionStage<List<?>> read, Function<List<?>, R> parser) {
+        return read.thenApply(parser)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofRead(topic, failure)));
     }
 }

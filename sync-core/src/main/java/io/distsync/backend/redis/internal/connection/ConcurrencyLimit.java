@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Limits the number of asynchronous calls in flight. Further calls wait and start in the order of their submission. */
+/** Limits the total weight of asynchronous calls in flight. Further calls wait and start in the order of their submission. */
 public final class ConcurrencyLimit {
 
     /*
@@ -16,33 +17,55 @@ public final class ConcurrencyLimit {
      */
 
     private final Mailbox mailbox = Mailbox.direct(ConcurrencyLimit::reportUncaught);
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private int permits;
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final long limit;
 
-    public ConcurrencyLimit(int maxInFlight) {
-        permits = maxInFlight;
+    /** The weight of the calls that wait or are in flight. */
+    private final AtomicLong demand = new AtomicLong();
+
+    private long permits;
+
+    private record Waiting(long weight, Runnable start) {}
+
+    public ConcurrencyLimit(long limit) {
+        this.limit = limit;
+        permits = limit;
     }
 
-    /** Starts the call as soon as the limit allows, and returns its result. The call must not block. */
+    /** Returns whether a call of this weight would start at once, unless another thread submits one first. */
+    public boolean hasRoomFor(long weight) {
+        return demand.get() + Math.min(weight, limit) <= limit;
+    }
+
+    /** Starts a call of weight 1 as soon as the limit allows, and returns its result. The call must not block. */
     public <R> CompletionStage<R> submit(Supplier<CompletionStage<R>> call) {
+        return submit(1, call);
+    }
+
+    /** Starts a call as {@link #submit(Supplier)} does. A call that is heavier than the limit runs alone. */
+    public <R> CompletionStage<R> submit(long weight, Supplier<CompletionStage<R>> call) {
+        long needed = Math.min(weight, limit);
+        demand.addAndGet(needed);
         CompletableFuture<R> result = new CompletableFuture<>();
         mailbox.post(() -> {
-            waiting.add(() -> start(call, result));
+            waiting.add(new Waiting(needed, () -> start(needed, call, result)));
             startNext();
         });
         return result;
     }
 
     private void startNext() {
-        if (permits > 0 && !waiting.isEmpty()) {
-            permits--;
-            waiting.remove().run();
+        while (!waiting.isEmpty() && waiting.element().weight() <= permits) {
+            Waiting next = waiting.remove();
+            permits -= next.weight();
+            next.start().run();
         }
     }
 
-    private <R> void start(Supplier<CompletionStage<R>> call, CompletableFuture<R> result) {
+    private <R> void start(long weight, Supplier<CompletionStage<R>> call, CompletableFuture<R> result) {
         Failures.capture(call).whenComplete((reply, failure) -> {
-            mailbox.post(this::releasePermit);
+            demand.addAndGet(-weight);
+            mailbox.post(() -> release(weight));
             if (failure == null) {
                 result.complete(reply);
             } else {
@@ -51,8 +74,8 @@ public final class ConcurrencyLimit {
         });
     }
 
-    private void releasePermit() {
-        permits++;
+    private void release(long weight) {
+        permits += weight;
         startNext();
     }
 

@@ -78,6 +78,11 @@ public final class Replies {
         return !reply.isEmpty() && text(reply, 0).equals("G");
     }
 
+    /** Returns the size of a reply that the script has withheld because it exceeds the allowance, or 0 for any other reply. */
+    public static long withheldBytes(List<?> reply) {
+        return !reply.isEmpty() && text(reply, 0).equals("B") ? number(reply, 1) : 0;
+    }
+
     public static Page read(String topic, List<?> reply) {
         requireKind("P", topic, reply);
         return page(list(reply, 1));

@@ -123,10 +123,12 @@ public final class ScriptArguments {
         add(commit.known().revision());
     }
 
-    public static byte[][] read(String topic, Selection selection) {
+    /** Returns the arguments of {@code read.lua}. The allowance is the largest size of the reply, or 0 for any size. */
+    public static byte[][] read(String topic, Selection selection, long allowance) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         arguments.add(selection);
+        arguments.add(allowance);
         return arguments.toArray();
     }
 
@@ -139,7 +141,7 @@ public final class ScriptArguments {
     }
 
     /** Returns the arguments of {@code page.lua}. */
-    public static byte[][] page(String topic, Selection selection) {
+    public static byte[][] page(String topic, Selection selection, long allowance) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         if (selection instanceof Selection.Range range) {
@@ -149,16 +151,18 @@ public final class ScriptArguments {
             arguments.add("k");
             ((Selection.Keys) selection).keys().forEach(arguments::add);
         }
+        arguments.add(allowance);
         return arguments.toArray();
     }
 
-    public static byte[][] history(String topic, Version after, int limit) {
-        ScriptArguments arguments = new ScriptArguments(5);
+    public static byte[][] history(String topic, Version after, int limit, long allowance) {
+        ScriptArguments arguments = new ScriptArguments(6);
         arguments.add(topic);
         arguments.add(after.epoch());
         arguments.add(after.revision());
         arguments.list.add(VersionEncoding.bytes(after));
         arguments.add(limit);
+        arguments.add(allowance);
         return arguments.toArray();
     }
 

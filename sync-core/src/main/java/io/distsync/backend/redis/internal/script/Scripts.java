@@ -71,6 +71,12 @@ public final class Scripts {
     /** The memory that the saved commits of one slot may use. The ids in its outbox may use as much again. */
     public static final int OUTBOX_BYTES = 64 << 20;
 
+    /** The size of a page of a snapshot or a log. Only a page with a single entry or commit is larger. */
+    public static final int PAGE_BYTES = 512 << 10;
+
+    /** The bytes that a reply needs for the version and the framing of an entry or a commit, approximately. */
+    private static final int ENTRY_BYTES = 80;
+
     /** The memory that Redis needs for an id in a sorted set or a hash, approximately. */
     private static final int ID_BYTES = 128;
 
@@ -116,6 +122,8 @@ public final class Scripts {
                 .replace("@channel@", channel)
                 .replace("@hex@", HEX)
                 .replace("@outbox-bytes@", Integer.toString(OUTBOX_BYTES))
+                .replace("@page-bytes@", Integer.toString(PAGE_BYTES))
+                .replace("@entry-bytes@", Integer.toString(ENTRY_BYTES))
                 .replace("@id-bytes@", Integer.toString(ID_BYTES))
                 .replace("@lifetime@", Long.toString(Turns.PLACE_LIFETIME.toMillis()))
                 .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")

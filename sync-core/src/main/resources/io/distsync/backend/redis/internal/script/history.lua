@@ -1,11 +1,11 @@
 -- Reads whole commits from the log after a position, oldest first. The first commit may contain changes up to the
 -- position. This script starts with topic.lua.
 --
--- ARGV[2..]  epoch, revision and version of the position, maximum number of changes
+-- ARGV[2..]  epoch, revision and version of the position, maximum number of changes, allowance for the reply in bytes
 -- Reply      H(istory), head, stream entries
 --            G(one), oldest readable position, head
+--            B(ig), the size of a page that exceeds the allowance
 
-local MAX_PAGE_BYTES = 4194304
 local SMALLEST_CHUNK, LARGEST_CHUNK = 4, 64 -- in commits, each of which may have hundreds of changes
 
 local typeError = checkType(S.stream, 'stream', 'XLEN')
@@ -43,19 +43,22 @@ end
 
 -- Collects the commits that fit the limit. The first commit is always included, whatever its size.
 local commits, changes, bytes, size = {}, 0, 0, SMALLEST_CHUNK
+local function reply()
+  return bytes > tonumber(ARGV[6]) and {'B', bytes} or {'H', S.head, commits}
+end
 while true do
   local chunk = redis.call('XRANGE', S.stream, from, '+', 'COUNT', size)
   for i = 1, #chunk do
     local record = chunk[i][2][2]
     changes = changes + #(match(record, '^%a+') or '') -- the client skips malformed entries
-    if #commits > 0 and (changes > limit or bytes > MAX_PAGE_BYTES) then
-      return {'H', S.head, commits}
+    if #commits > 0 and (changes > limit or bytes + #record + @entry-bytes@ > @page-bytes@) then
+      return reply()
     end
-    bytes = bytes + #record
+    bytes = bytes + #record + @entry-bytes@
     commits[#commits + 1] = chunk[i]
   end
   if #chunk < size then
-    return {'H', S.head, commits}
+    return reply()
   end
   size = math.min(2 * size, LARGEST_CHUNK)
   from = '(' .. commits[#commits][1]

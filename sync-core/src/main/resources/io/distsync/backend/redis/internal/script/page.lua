@@ -5,7 +5,8 @@
 -- ARGV     topic, then
 --          for keys: k, each key
 --          for a range without the empty key: r, command, both bounds in the order of the command, limit
--- Reply    P(age), as in read.lua
+--          the allowance for the reply in bytes (0: any size)
+-- Reply    P(age) or B(ig), as in read.lua
 --          G(eneral): the client must run read.lua; nothing was written
 --
 -- This script defines no functions; put.lua explains why.
@@ -39,7 +40,7 @@ end
 
 local keys, limit = {}, 0
 if kind == 'k' then
-  for i = 3, #ARGV do
+  for i = 3, #ARGV - 1 do
     keys[i - 2] = ARGV[i]
   end
   limit = #keys
@@ -88,5 +89,13 @@ if idle ~= '0' then
     return {'G'}
   end
   redis.call('HSET', kv, 'used', format('%.0f', now))
+end
+if ARGV[#ARGV] ~= '0' then
+  for i = 3, at, 4 do
+    bytes = bytes + #page[i] + #page[i + 3] + @entry-bytes@
+  end
+  if bytes > tonumber(ARGV[#ARGV]) then
+    return {'B', bytes}
+  end
 end
 return {'P', page}
