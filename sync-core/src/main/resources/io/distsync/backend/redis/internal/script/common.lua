@@ -94,8 +94,11 @@ end
 -- @end
 
 -- Falls back unless one command can trim the log, and the trimmed commits have certainly been broadcast.
--- Reads stream, epoch, from.
+-- Reads kv, stream, epoch, from.
 -- @section trimmable
+if redis.call('HGET', kv, 'expiries') then
+  return {'G'} -- the log may have to keep recent expiries
+end
 local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
 if not oldest or match(oldest[1], '^%d+') ~= epoch then
   return {'G'} -- the log is missing or starts in an earlier epoch

@@ -56,6 +56,8 @@ end
 -- start counts only while both fields agree.
 -- The field `retention` holds the retained changes of the latest commit (0: all), and its retained age if it has one.
 -- Earlier releases do not write it.
+-- The field `expiries` lists `revision:time` for the first expiry of each recent second, oldest first. Earlier releases
+-- neither write it nor obey it.
 S.retention = stored[1] and stored[2] and stored[3]
 S.missing = not (stored[1] and stored[2])
 S.infoChanged = S.missing
@@ -300,6 +302,25 @@ local function remove(entry)
   entry.lease, entry.value, entry.due = nil, nil, false
 end
 
+-- Returns the marks of the field `expiries` whose expiries the log must still keep. A mark covers one second, so it
+-- lasts 31 seconds to keep each expiry for 30.
+local function recentExpiries(marks)
+  for at, time in string.gmatch(marks or '', '()%d+:(%d+)') do
+    if S.now - time < 31000 then
+      return string.sub(marks, at)
+    end
+  end
+  return ''
+end
+
+local function markExpiry()
+  local marks = recentExpiries(redis.call('HGET', S.kv, 'expiries'))
+  if S.now - (match(marks, '(%d+) $') or 0) >= 1000 then
+    redis.call('HSET', S.kv, 'expiries', marks .. text(S.revision) .. ':' .. text(S.now) .. ' ')
+  end
+  S.expiryMarked = true
+end
+
 local function expire(entry)
   local typeError = checkType(S.names, 'zset', 'ZCARD') or checkExpiryTypes()
   if typeError then
@@ -307,6 +328,9 @@ local function expire(entry)
   end
   ignoreMemoryLimit()
   logCommit('0-0', {{entry, 'X'}})
+  if not S.expiryMarked then
+    markExpiry()
+  end
   remove(entry)
 end
 
@@ -316,6 +340,9 @@ end
 -- changes, because within an epoch Redis only removes whole stream nodes. Expiries add changes but never trim, so a
 -- topic with leases checks its log length more often.
 --
+-- A recent expiry stays, and so do the retained changes before it. A node that has missed the start of a burst of
+-- expiries can therefore still read all of it.
+--
 -- Revisions continue across epochs, but Redis compares ids by epoch first. Earlier epochs are therefore trimmed
 -- exactly. Otherwise the stream node with the end of an epoch would stay forever.
 local function trim()
@@ -324,6 +351,16 @@ local function trim()
     or (S.age == 0 and S.revision % 128 >= S.count
       and not (S.longestTtl > 0 and S.revision % 16 < S.count and logLength() > S.retained + 128)) then
     return
+  end
+  local marks = redis.call('HGET', S.kv, 'expiries')
+  local expiry = match(recentExpiries(marks), '^%d+')
+  if expiry then
+    from = math.min(from, expiry - S.retained)
+    if from < 2 then
+      return
+    end
+  elseif marks then
+    redis.call('HDEL', S.kv, 'expiries')
   end
   local function parts(commit)
     local e, r = parseVersion(commit[1])
