@@ -2,6 +2,7 @@ package io.distsync.internal.read;
 
 import io.distsync.MapListener;
 import io.distsync.SyncStatus;
+import io.distsync.TopicOwner;
 import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
@@ -51,6 +52,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     private final FirstLoad firstLoad;
     private final ViewStatus status;
     private final ViewSize size;
+    private final long startDeadlineNanos;
     private final Set<String> undecodableKeys = new HashSet<>(0);
     private @Nullable Load<V> load;
     private Version position;
@@ -61,6 +63,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     private boolean callerAwaitsGap;
 
     private @Nullable SkippedChangesException gap;
+    private boolean wasCurrent;
     private boolean ended;
     private boolean closed;
 
@@ -80,6 +83,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
         this.firstLoad = new FirstLoad(context, "topic", format.givenName());
         this.status = new ViewStatus(context);
         this.size = new ViewSize(context);
+        this.startDeadlineNanos = context.deadlineNanos();
         this.items = new Broadcast<>(context);
         var cursor = new ListenerCursor<>(format.topic().name(), this, List.of(), after, items.cursor(), context);
         this.task = new MapListenerTask<>(format, scope, after, listener, cursor, firstLoad, context);
@@ -224,6 +228,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
             return;
         }
         feedState = state;
+        wasCurrent |= state == FeedState.CURRENT;
         items.publish(new MapItem.State<>(state));
         updateStatus();
         if (callerAwaitsGap && state == FeedState.CURRENT) {
@@ -321,6 +326,16 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     }
 
     // Called by the views of the topic.
+
+    /**
+     * Returns whether a recipe has opened this subscription within the timeout, and it has not been current yet. Each waiter for a
+     * lock opens one, so the status of a healthy node would otherwise change all the time.
+     */
+    synchronized boolean isStartingForRecipe() {
+        return !wasCurrent
+                && context.time().nanos() - startDeadlineNanos < 0
+                && TopicOwner.of(format.topic().name()).isPresent();
+    }
 
     synchronized ViewReport report() {
         updateStatus();

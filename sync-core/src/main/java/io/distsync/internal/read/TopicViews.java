@@ -267,7 +267,7 @@ public final class TopicViews<T> {
             if (each instanceof ListenerHolder holder) {
                 listeners.addAll(holder.listeners());
             }
-            if (each instanceof MapFollower<?> follower) {
+            if (each instanceof MapFollower<?> follower && !follower.isStartingForRecipe()) {
                 reports.add(follower.report());
             }
         }
