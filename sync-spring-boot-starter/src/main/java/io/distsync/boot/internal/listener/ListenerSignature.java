@@ -11,10 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.Nullness;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 
 /**
  * The signature of a {@link SyncListener} method: the key if it listens to a map, the value, and then details of the change.
@@ -67,7 +69,8 @@ public record ListenerSignature(
         };
         var signature = new ListenerSignature(
                 method, beanType, stateType, keyed, form, Nullness.forMethodParameter(value) == Nullness.NULLABLE);
-        if (!Arrays.stream(types).skip(index + 1L).allMatch(signature::provides) || (keyed && form == Form.CHANGES)) {
+        if (!IntStream.range(index + 1, types.length).allMatch(signature::provides)
+                || (keyed && form == Form.CHANGES)) {
             throw invalid(method, beanType, "has parameters that are neither the state nor its version.");
         }
         if (keyed && types[1].isPrimitive()) {
@@ -97,7 +100,13 @@ public record ListenerSignature(
         return type == Version.class || type == Change.Cause.class;
     }
 
-    private boolean provides(Class<?> detail) {
+    private boolean provides(int parameter) {
+        Class<?> detail = method.getParameterTypes()[parameter];
+        if (detail == Versioned.class) {
+            ResolvableType declared = ResolvableType.forMethodParameter(method, parameter, beanType);
+            return (form == Form.PLAIN || form == Form.OPTIONAL)
+                    && ClassUtils.isAssignable(declared.getGeneric(0).toClass(), stateType.toClass());
+        }
         return detail == Version.class || (detail == Change.Cause.class && isForMap() && form != Form.CHANGES);
     }
 
@@ -111,8 +120,11 @@ public record ListenerSignature(
         if (form == Form.PLAIN && !nullable && isMissing(state)) {
             return null;
         }
-        @Nullable Object[] arguments = new Object[method.getParameterCount()];
-        Arrays.fill(arguments, state.version());
+        Class<?>[] types = method.getParameterTypes();
+        @Nullable Object[] arguments = new Object[types.length];
+        for (int i = 1; i < types.length; i++) {
+            arguments[i] = detail(types[i], state);
+        }
         arguments[0] = form == Form.VERSIONED ? state : state.value();
         return arguments;
     }
@@ -127,7 +139,7 @@ public record ListenerSignature(
         @Nullable Object[] arguments = new Object[types.length];
         arguments[0] = change.key();
         for (int i = 1; i < types.length; i++) {
-            arguments[i] = types[i] == Version.class ? entry.version() : change.cause();
+            arguments[i] = types[i] == Change.Cause.class ? change.cause() : detail(types[i], entry);
         }
         arguments[keyed ? 1 : 0] = switch (form) {
             case PLAIN -> value;
@@ -137,6 +149,10 @@ public record ListenerSignature(
             case CHANGES -> changes;
         };
         return arguments;
+    }
+
+    private static Object detail(Class<?> type, Versioned<?> state) {
+        return type == Version.class ? state.version() : state;
     }
 
     /** After a delete in a topic without an initial value, the value is {@code null} despite its declared type. */
