@@ -298,7 +298,8 @@ public final class SyncEndpoint {
     /**
      * Describes the state of a local view.
      *
-     * @param status a {@link FeedState}. Without a view, it is {@code LISTENING} if the topic has a listener, or else {@code NOT_FOLLOWED}
+     * @param status the worst {@link FeedState} of the views and subscriptions. Without one, it is {@code LISTENING} while the
+     *     subscription of a recipe starts, or else {@code NOT_FOLLOWED}
      * @param since the time at which the view stopped being current
      * @param position the version that the feed has reached, which may be behind the latest version known to this node
      * @param viewAgeMillis the time since the view was last current, or 0 if it is current

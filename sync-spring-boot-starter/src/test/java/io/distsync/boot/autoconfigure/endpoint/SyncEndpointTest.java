@@ -93,7 +93,7 @@ class SyncEndpointTest {
             context.getBean(SyncService.class)
                     .map(Topic.of("unsubscribed", String.class))
                     .follow(Scope.entries(), Version.ABSENT, changes -> {});
-            assertThat(topic(context, "unsubscribed").feed().status()).isEqualTo("LISTENING");
+            assertThat(topic(context, "unsubscribed").feed().status()).isEqualTo("CURRENT");
         });
     }
 
