@@ -9,6 +9,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.backend.LeaseChoice;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.service.TopicRuntime;
@@ -281,6 +282,14 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     public CompletableFuture<DistributedSync<V>> syncAsync(String key) {
         requireOpen();
         return runtime.views().syncAsync(Limits.checkKey(key), openHandles);
+    }
+
+    @Override
+    public List<FirstLoad> firstLoads() {
+        return openHandles.stream()
+                .filter(FirstLoad.Holder.class::isInstance)
+                .map(view -> ((FirstLoad.Holder) view).firstLoad())
+                .toList();
     }
 
     private TopicCalls<V> calls() {

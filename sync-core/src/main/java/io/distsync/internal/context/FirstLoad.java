@@ -373,7 +373,8 @@ public final class FirstLoad implements LoadProgress {
         }
     }
 
-    private String describe() {
+    /** Returns the name of the view for messages. */
+    public String describe() {
         return kind + " '" + Text.printable(name) + "'";
     }
 

@@ -127,6 +127,14 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.readiness.timed_out",
             Level.WARN,
             "scheduled runs and event handlers start although a runner has not returned"),
+    READINESS_LOADING(
+            "sync.readiness.loading",
+            Level.INFO,
+            "readiness waits for the first loads of listener methods and injected views, or has stopped waiting"),
+    READINESS_LOAD_STALLED(
+            "sync.readiness.load_stalled",
+            Level.WARN,
+            "readiness no longer waits for the named listeners and views, which have made no progress"),
     STATE_LISTENER_ON_MAP(
             "sync.listener.state_on_map", Level.WARN, "a listener of the single state follows a map without one"),
     LISTENER_RECORD_REPEATED(

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
-final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder {
+final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder, FirstLoad.Holder {
 
     private final TopicFormat<T> format;
     private final Replica<T> replica;
@@ -76,6 +76,11 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
             versionBeforeLoad = null;
             reported.compareAndSet(before, Objects.requireNonNullElse(replica.loadedVersion(), before));
         }
+    }
+
+    @Override
+    public FirstLoad firstLoad() {
+        return firstLoad;
     }
 
     @Override

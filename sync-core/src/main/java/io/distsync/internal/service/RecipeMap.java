@@ -59,6 +59,9 @@ public interface RecipeMap<V> extends SyncMap<V> {
         return new FirstLoad(context(), kind, name);
     }
 
+    /** Returns the first loads of the replicas and entry handles that were opened through this map and are still open. */
+    List<FirstLoad> firstLoads();
+
     /** Returns the yielding for callers that wait for the map's store. */
     default AdaptiveYield yielding() {
         return context().yielding();
