@@ -29,9 +29,10 @@ import java.lang.annotation.Target;
  *
  * <ul>
  * <li>After a <em>reset</em>, a listener with {@link Delivery#EVERY} receives the current state, even if it has already
- * received that version. A reset occurs when the listener lags by more than {@code sync.listener.buffer} changes, when
- * the log no longer contains changes that this node missed, or when the store loses or rewinds its history. The meter
- * {@code sync.listener.resets} counts resets.
+ * received that version. A slow listener catches up from the node's buffer and then from the store's log. A reset
+ * occurs when the log no longer contains changes that the listener missed, or when the store loses or rewinds its
+ * history. If {@code sync.listener.buffer} is set, a lag of more changes also causes one. The meter {@code
+ * sync.listener.resets} counts resets.
  * <li>After a <em>restart</em> of the listener, the context or the application, the method again receives the current
  * state first.
  * <li><em>Every node</em> calls its own listeners, so the method runs once per node for the same change.
@@ -57,6 +58,15 @@ import java.lang.annotation.Target;
  * Optional}, or a {@code Versioned} that is not present. After a reset, it receives the entries that have changed, and a delete for
  * each entry that has vanished. A {@code List<MapChange<T>>} parameter receives a whole commit in one call.
  *
+ * <p><b>Inferred removals.</b> A state or an entry that has vanished during a reset was either deleted or has expired. {@link
+ * io.distsync.MapChange#removalInferred()} and {@link io.distsync.Versioned#removalInferred()} identify such a call. A method that
+ * takes a plain or {@code Optional} value can add a {@code Versioned} parameter after it:
+ *
+ * <pre>{@code
+ * @SyncListener
+ * void show(String key, @Nullable Cart cart, Versioned<Cart> entry) { … }
+ * }</pre>
+ *
  * <p><b>Methods and proxies.</b> A bean may declare or inherit any number of listener methods of any visibility. Calls
  * go through the bean's proxy, so aspects apply. If the proxy cannot intercept the method because it is private, final,
  * or missing from the interfaces of a JDK proxy, calls go directly to the target. Each call looks up the bean: the
@@ -66,7 +76,8 @@ import java.lang.annotation.Target;
  * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
  * to start or stop a listener manually. A start waits for the stored state, at most for {@code sync.timeout}, so that the method
- * receives each later change.
+ * receives each later change. The application refuses traffic until the method has received the stored state or all existing entries,
+ * unless the store is down or nothing makes progress for {@code sync.lifecycle.load-stall-timeout}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -2,12 +2,20 @@ package io.distsync.boot.autoconfigure;
 
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.ShutdownTimes;
+import io.distsync.boot.internal.load.GatedAvailability;
+import io.distsync.boot.internal.load.LoadGate;
+import io.distsync.boot.internal.load.PendingLoads;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -16,13 +24,35 @@ import org.springframework.core.env.Environment;
 
 /** Ties the library to the life of the application. Each context of a hierarchy has its own beans. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties(SyncLifecycleProperties.class)
+@EnableConfigurationProperties({SyncLifecycleProperties.class, SyncFirstLoadProperties.class})
 class LifecycleConfiguration {
 
     @Bean
     @Lazy(false)
     Readiness syncReadiness(ApplicationContext context, SyncLifecycleProperties properties) {
         return new Readiness(context, properties.readinessTimeout(), Scheduler.threaded("distsync-readiness"));
+    }
+
+    @Bean
+    @Lazy(false)
+    LoadGate syncLoadGate(
+            ConfigurableApplicationContext context,
+            ObjectProvider<ActiveService> active,
+            ObjectProvider<TimeSource> time,
+            SyncFirstLoadProperties properties) {
+        var loads = new PendingLoads(
+                context.getBeanFactory(),
+                () -> active.getObject().service(),
+                () -> time.getIfUnique(TimeSource::system),
+                properties.loadStallTimeout());
+        return new LoadGate(context, loads, properties.loadWait(), Scheduler.threaded("distsync-first-loads"));
+    }
+
+    /** Takes the place and the name of Spring Boot's bean. */
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    GatedAvailability applicationAvailability() {
+        return new GatedAvailability();
     }
 
     @Bean

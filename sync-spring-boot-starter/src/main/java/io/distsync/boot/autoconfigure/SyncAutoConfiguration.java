@@ -20,9 +20,11 @@ import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -32,6 +34,7 @@ import org.springframework.context.annotation.Import;
  * or {@link SyncMap} for each injection point of those types.
  */
 @AutoConfiguration(
+        before = ApplicationAvailabilityAutoConfiguration.class,
         afterName = {
             "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
             "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration"
@@ -95,10 +98,13 @@ public final class SyncAutoConfiguration {
                 .timeout(properties.timeout())
                 .shutdownGrace(properties.shutdownGrace())
                 .maxConflicts(properties.maxConflicts())
-                .listenerBuffer(properties.listener().buffer())
                 .defaultRetention(TopicOptions.Retention.changes(properties.retention()))
                 .strictTypes(json.strict())
                 .yieldBeforeParking(threads.yieldBeforeParking());
+        // The properties report 1024 for an unset buffer, so they cannot tell whether it is set.
+        Binder.get(context.getEnvironment())
+                .bind("sync.listener.buffer", Integer.class)
+                .ifBound(builder::listenerBuffer);
         codec.ifAvailable(builder::codec);
         metrics.ifAvailable(builder::metrics);
         tracing.ifAvailable(builder::tracing);

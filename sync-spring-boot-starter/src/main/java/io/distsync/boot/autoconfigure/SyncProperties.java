@@ -167,12 +167,17 @@ public record SyncProperties(
     }
 
     /**
-     * Listener properties.
+     * Listener properties. If the buffer is not set, {@link #buffer()} returns 1,024, which the service does not use.
      *
      * @param buffer Number of changes by which a listener with delivery EVERY may lag before it is reset. From 256 to
-     *     1048576.
+     *     1048576. If not set, a listener catches up from the node's memory budget and then from the store's log.
      */
-    public record Listener(@DefaultValue("1024") int buffer) {
+    public record Listener(int buffer) {
+
+        @ConstructorBinding
+        Listener(@Nullable Integer buffer) {
+            this(buffer == null ? 1_024 : buffer);
+        }
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Listener {

@@ -76,6 +76,8 @@ class SyncPropertiesTest {
         "sync.election.lease=366d, sync.election.lease must be from 100ms to 365d",
         "sync.registry.lease=99ms, sync.registry.lease must be from 100ms to 365d",
         "sync.listener.buffer=255, sync.listener.buffer must be from 256 to 1048576",
+        "sync.lifecycle.load-stall-timeout=-1ms, sync.lifecycle.load-stall-timeout must be from 0s to 1d",
+        "sync.lifecycle.load-wait=25h, sync.lifecycle.load-wait must be from 0s to 1d",
         "sync.health.down-after=-1ms, sync.health.down-after must be from 0s to 1d",
         "sync.metrics.max-topics=-1, sync.metrics.max-topics must be from 0 to 10000",
         "sync.circuit-breaker.open-after=-1ms, sync.circuit-breaker.open-after must be from 0s to 1d",

@@ -5,11 +5,13 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.internal.load.AwaitedLoad;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
@@ -24,7 +26,7 @@ import org.springframework.core.ResolvableType;
  * are cheap, because all handles of a topic share one view. Instances of a prototype or request-scoped bean share the
  * handle of their injection point. Otherwise, handles would accumulate until the context closes.
  */
-final class InjectedHandles implements AutoCloseable {
+final class InjectedHandles implements AutoCloseable, AwaitedLoad.Source {
 
     private static final String REMEDY = "or define a Topic bean for it, or a bean of the injected type.";
 
@@ -70,6 +72,11 @@ final class InjectedHandles implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw InvalidSyncTopicException.refused(location, e);
         }
+    }
+
+    @Override
+    public Stream<AwaitedLoad> awaitedLoads() {
+        return Stream.concat(handles.values().stream(), maps.values().stream()).flatMap(AwaitedLoad::of);
     }
 
     @Override

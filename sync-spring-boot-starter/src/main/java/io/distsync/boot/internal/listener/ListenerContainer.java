@@ -12,6 +12,7 @@ import io.distsync.backend.Scope;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.internal.load.AwaitedLoad;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LoadProgress;
@@ -87,7 +88,12 @@ final class ListenerContainer<T> {
 
     /** Returns the load after which the method receives each change. Empty if it is stopped, or receives only the latest state. */
     Optional<FirstLoad> firstLoad() {
-        return Optional.ofNullable(current.get()).map(run -> run.firstLoad);
+        return delivery == Delivery.EVERY ? awaitedLoad().map(AwaitedLoad::view) : Optional.empty();
+    }
+
+    /** Returns the delivery of the first contents to the method. Empty if it is stopped. */
+    Optional<AwaitedLoad> awaitedLoad() {
+        return Optional.ofNullable(current.get()).map(run -> run.awaitedLoad);
     }
 
     private Run open(SyncService service) {
@@ -117,7 +123,7 @@ final class ListenerContainer<T> {
     abstract class Run implements FirstLoad.NonBlockingListener {
 
         volatile boolean muted;
-        volatile @Nullable FirstLoad firstLoad;
+        volatile @Nullable AwaitedLoad awaitedLoad;
 
         abstract void subscribe();
 
@@ -125,7 +131,7 @@ final class ListenerContainer<T> {
 
         @Override
         public void registered(FirstLoad load, LoadProgress progress) {
-            firstLoad = delivery == Delivery.EVERY ? load : null;
+            awaitedLoad = new AwaitedLoad("listener '" + id + "'", load, progress);
         }
 
         void begin() {

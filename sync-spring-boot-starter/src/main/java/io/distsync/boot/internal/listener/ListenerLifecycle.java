@@ -1,8 +1,10 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.boot.internal.load.AwaitedLoad;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -16,7 +18,7 @@ import org.springframework.context.SmartLifecycle;
  * current state. This class does not stop the service. The container closes the service after every bean that depends
  * on it.
  */
-public final class ListenerLifecycle implements SmartLifecycle {
+public final class ListenerLifecycle implements SmartLifecycle, AwaitedLoad.Source {
 
     public static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
 
@@ -29,6 +31,11 @@ public final class ListenerLifecycle implements SmartLifecycle {
 
     ListenerRegistry listeners() {
         return listeners;
+    }
+
+    @Override
+    public Stream<AwaitedLoad> awaitedLoads() {
+        return listeners.localContainers().stream().flatMap(container -> container.awaitedLoad().stream());
     }
 
     @Override

@@ -1,10 +1,15 @@
 package io.distsync.boot.autoconfigure.health;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.DistributedSync;
+import io.distsync.MapChange;
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.FeedState;
+import io.distsync.boot.SyncListener;
+import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.WholeApplication;
@@ -18,6 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.YamlPropertiesFactoryBean;
 import org.springframework.boot.Banner;
@@ -81,6 +88,35 @@ class ProbesTest {
         }
     }
 
+    @Test
+    void strictestReadinessFailsWhileAMapListenerCannotDecodeItsValues() throws Exception {
+        try (ConfigurableApplicationContext context = start(propertiesFromManual());
+                SyncService other = SyncService.builder(context.getBean(ControllableBackend.class))
+                        .build()) {
+            context.getBean(SyncListenerRegistry.class).start("rooms");
+            assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
+
+            other.map(Topic.of("rooms", Integer.class)).put("lobby", 1);
+            assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
+
+            other.map(Topic.of("rooms", Integer.class)).remove("lobby");
+            assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @DisplayName("F37: by default, only the readiness probe waits for a listener method")
+    void readinessWaitsForTheFirstLoad() throws Exception {
+        try (ConfigurableApplicationContext context = start("slow=true")) {
+            assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
+            assertThat(status(context, "/actuator/health/liveness")).isEqualTo(200);
+
+            context.getBean(BackendConfiguration.class).proceed.countDown();
+
+            eventually().until(() -> status(context, "/actuator/health/readiness") == 200);
+        }
+    }
+
     private static String[] propertiesFromManual() {
         String section = Repository.read("docs/operations/monitoring.md").split("## Kubernetes probes\n", -1)[1];
         String yaml = section.split("```yaml\n", -1)[1].split("```", -1)[0];
@@ -112,9 +148,23 @@ class ProbesTest {
     @Configuration(proxyBeanMethods = false)
     static class BackendConfiguration {
 
+        final CountDownLatch proceed = new CountDownLatch(1);
+
         @Bean
         ControllableBackend controllableBackend() {
-            return new ControllableBackend();
+            ControllableBackend backend = new ControllableBackend();
+            try (SyncService other = SyncService.builder(backend).build()) {
+                other.send(Topic.of("slow", String.class), "stored");
+            }
+            return backend;
         }
+
+        @SyncListener(topic = "slow", autoStartup = "${slow:false}")
+        void slow(String state) throws InterruptedException {
+            proceed.await();
+        }
+
+        @SyncListener(topic = "rooms", id = "rooms", autoStartup = "false")
+        void rooms(MapChange<AppState> change) {}
     }
 }

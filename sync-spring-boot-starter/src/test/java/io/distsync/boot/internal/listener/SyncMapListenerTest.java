@@ -176,6 +176,25 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
                 });
     }
 
+    @Test
+    void slowListenerIsNotResetWithoutAnExplicitBuffer() {
+        CountDownLatch gate = new CountDownLatch(1);
+        runner.withBean(Slow.class).withBean(CountDownLatch.class, () -> gate).run(context -> {
+            SyncMap<Cart> carts = carts(context);
+            carts.put("busy", new Cart(0));
+            assertReceived(context, "busy 0");
+            for (int i = 1; i <= 3_000; i++) {
+                carts.put("busy", new Cart(i));
+            }
+
+            gate.countDown();
+
+            for (int i = 1; i <= 3_000; i++) {
+                assertReceived(context, "busy " + i);
+            }
+        });
+    }
+
     record Stopping(Deliveries received) {
         @SyncListener(id = "stopping", errorHandling = ErrorHandling.STOP_LISTENER)
         void listen(MapChange<Cart> change) {
@@ -284,6 +303,11 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
         void listen(String key, long count) {}
     }
 
+    static class OtherVersioned {
+        @SyncListener
+        void listen(String key, @Nullable Cart cart, Versioned<String> entry) {}
+    }
+
     @Test
     void impossibleListenersFailTheStart() {
         Map.of(
@@ -295,6 +319,8 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
                         runner.withBean(Entries.class)
                                 .withBean(
                                         Topic.class, () -> Topic.of(Cart.class).withKeysOnlyLog()),
+                        "neither the state nor its version",
+                        runner.withBean(OtherVersioned.class),
                         "primitive value",
                         runner.withBean(Primitive.class))
                 .forEach((problem, application) -> application.run(context -> assertThat(context)

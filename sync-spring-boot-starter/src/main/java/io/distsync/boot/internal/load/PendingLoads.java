@@ -1,0 +1,134 @@
+package io.distsync.boot.internal.load;
+
+import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
+import io.distsync.internal.context.LoadProgress;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
+
+/**
+ * Decides which first loads of a context are worth waiting for, and logs their progress.
+ *
+ * <p>The wait is given up only if no load at all makes progress, because one load may queue behind another for a thread or for the
+ * connection. It counts polls instead of time, so that a pause of the whole JVM does not end it. Thread-safe.
+ */
+public final class PendingLoads {
+
+    static final Duration POLL = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger(PendingLoads.class);
+    private static final int POLLS_BEFORE_REPORT = 10;
+    private static final int POLLS_PER_REPORT = 100;
+    private static final int MAX_NAMES = 20;
+
+    private final SingletonBeanRegistry beans;
+    private final Supplier<SyncService> service;
+    private final Supplier<TimeSource> time;
+    private final Duration stallTimeout;
+    private final Set<LoadProgress> abandoned = ConcurrentHashMap.newKeySet();
+
+    // Guarded by the monitor.
+    private Map<LoadProgress, Long> lastSteps = Map.of();
+    private long polls;
+    private long idlePolls;
+
+    /**
+     * @param service is looked up late, because any early event of the context creates the {@link LoadGate}
+     * @param stallTimeout the time without progress after which the wait ends, or zero for no wait
+     */
+    public PendingLoads(
+            SingletonBeanRegistry beans,
+            Supplier<SyncService> service,
+            Supplier<TimeSource> time,
+            Duration stallTimeout) {
+        this.beans = beans;
+        this.service = service;
+        this.time = time;
+        this.stallTimeout = stallTimeout;
+    }
+
+    /** Returns the loads whose contents have not arrived. A refused view counts as done, so the refusal is read second. */
+    List<AwaitedLoad> unfinished() {
+        if (stallTimeout.isZero()) {
+            return List.of();
+        }
+        return Arrays.stream(beans.getSingletonNames())
+                .map(beans::getSingleton)
+                .flatMap(AwaitedLoad::of)
+                .filter(load -> (!load.progress().isDone() && !abandoned.contains(load.progress())) || load.isRefused())
+                .distinct()
+                .toList();
+    }
+
+    /** Omits the loads that wait for a store that is down. */
+    List<AwaitedLoad> withoutOutage(List<AwaitedLoad> loads) {
+        if (loads.isEmpty()) {
+            return loads;
+        }
+        BackendInfo store = service.get().backend().info();
+        Instant since = store.unreachableSince();
+        if (since == null) {
+            return loads;
+        }
+        // A reconnect in the middle of a load must not let requests in.
+        boolean isBrief = Duration.between(since, time.get().instant())
+                        .compareTo(service.get().timeout())
+                < 0;
+        boolean mayRespond = store.details().containsKey(BackendInfo.MAY_RESPOND);
+        return loads.stream()
+                .filter(load -> load.view().isLoaded()
+                        || load.isRefused()
+                        || (isBrief && (mayRespond || load.view().steps() > 0)))
+                .toList();
+    }
+
+    /** Records the progress since the previous poll, and abandons the loads if they have stalled. */
+    synchronized void poll(List<AwaitedLoad> awaited) {
+        if (awaited.isEmpty()) {
+            if (polls >= POLLS_BEFORE_REPORT) {
+                LogEvent.READINESS_LOADING.on(log).log("Readiness no longer waits for first loads");
+            }
+            polls = 0;
+            idlePolls = 0;
+            return;
+        }
+        if (++polls % POLLS_PER_REPORT == POLLS_BEFORE_REPORT) {
+            LogEvent.READINESS_LOADING.on(log).log("Readiness waits for the first load of {}", describe(awaited));
+        }
+        List<AwaitedLoad> running =
+                awaited.stream().filter(load -> !load.isRefused()).toList();
+        Map<LoadProgress, Long> steps = new HashMap<>();
+        running.forEach(load -> steps.put(load.progress(), load.progress().steps()));
+        idlePolls = steps.equals(lastSteps) ? idlePolls + 1 : 0;
+        lastSteps = steps;
+        if (!running.isEmpty() && POLL.multipliedBy(idlePolls).compareTo(stallTimeout) >= 0) {
+            LogEvent.READINESS_LOAD_STALLED
+                    .on(log)
+                    .log(
+                            "Readiness gives up on {} after {} without progress (sync.lifecycle.load-stall-timeout), so requests"
+                                    + " may see incomplete contents. Check the store, and take a thread dump to find a blocked listener",
+                            describe(running),
+                            Text.of(stallTimeout));
+            abandoned.addAll(steps.keySet());
+        }
+    }
+
+    private static String describe(List<AwaitedLoad> loads) {
+        String more = loads.size() > MAX_NAMES ? " and " + (loads.size() - MAX_NAMES) + " more" : "";
+        return loads.stream().limit(MAX_NAMES).map(AwaitedLoad::describe).collect(Collectors.joining(", ", "", more));
+    }
+}
