@@ -5,6 +5,7 @@ import io.distsync.benchmarks.event.EventComparisons;
 import io.distsync.benchmarks.fleet.Mode;
 import io.distsync.benchmarks.fleet.RedisFleets;
 import io.distsync.benchmarks.lock.LockComparisons;
+import io.distsync.benchmarks.map.MapFigures;
 import io.distsync.benchmarks.page.FiguresPage;
 import io.distsync.benchmarks.postgres.PostgresComparisons;
 import io.distsync.benchmarks.postgres.PostgresFleets;
@@ -73,6 +74,9 @@ public final class Benchmarks {
             if (arguments.indexOf("page") == 0) {
                 return writePage(arguments.subList(1, arguments.size()), out, err);
             }
+            if (arguments.indexOf("maps") == 0) {
+                return measureMaps(arguments.subList(1, arguments.size()), out, err);
+            }
             if (arguments.indexOf("fleet") == 0) {
                 CommandLine command = CommandLine.parseFleet(arguments.subList(1, arguments.size()));
                 out.println(Figures.COST_HEADER);
@@ -109,6 +113,36 @@ public final class Benchmarks {
                 status = 1;
             }
         }
+        return status;
+    }
+
+    /** A failed mode gets no rows. The later modes still run. */
+    private static int measureMaps(List<String> arguments, PrintStream out, PrintStream err) {
+        List<MapFigures.Mode> modes = new ArrayList<>();
+        int entries = MapFigures.FULL_SIZE;
+        int rounds = MapFigures.ROUNDS;
+        for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
+            String word = words.next();
+            switch (word) {
+                case "--entries" -> entries = CommandLine.number(word, words, 10);
+                case "--rounds" -> rounds = CommandLine.number(word, words, 1);
+                default -> modes.add(MapFigures.Mode.named(word));
+            }
+        }
+        StringBuilder changes = new StringBuilder("\n" + MapFigures.CHANGE_HEADER);
+        int status = 0;
+        out.println(MapFigures.LOAD_HEADER);
+        for (MapFigures.Mode mode : modes.isEmpty() ? List.of(MapFigures.Mode.values()) : modes) {
+            try {
+                MapFigures figures = MapFigures.measure(mode, entries, rounds);
+                out.println(figures.loadRows());
+                changes.append('\n').append(figures.changeRow());
+            } catch (RuntimeException e) {
+                e.printStackTrace(err);
+                status = 1;
+            }
+        }
+        out.println(changes);
         return status;
     }
 

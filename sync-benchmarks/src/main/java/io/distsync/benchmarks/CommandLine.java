@@ -20,7 +20,10 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                    fleet list             prints the comparisons with many nodes and a delay
                    fleet [NAME...] [OPTION...]
                                           runs them, by default with 5 rounds of 1000 ms
-              PART         sizes, delay, nodes, fleet, loopback or idle (default: all)
+                   maps [MODE...] [--entries N] [--rounds N]
+                                          listens to large maps, by default of 1000000 entries in 3 rounds
+              PART         sizes, maps, delay, nodes, fleet, loopback or idle (default: all)
+              MODE         redis, kafka or postgres (default: all)
               --percent N  scales the duration of the page's comparisons (default: 100)
               NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)

@@ -91,6 +91,8 @@ class BenchmarksTest {
                 "--nodes 3",
                 "page sound",
                 "page delay --percent 0",
+                "maps sound",
+                "maps --entries 9",
                 "fleet sound",
                 "fleet --nodes 0",
                 "fleet --delay -1"

@@ -1,5 +1,6 @@
 package io.distsync.benchmarks.page;
 
+import io.distsync.benchmarks.map.MapFigures;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Figures;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,9 +22,10 @@ public final class FiguresPage {
     private static final Path PAGES = Path.of("docs", "operations");
     private static final String PERFORMANCE = "performance.md";
 
-    /** The tables that can be measured alone. The sizes come first, because they need an otherwise unused heap. */
+    /** The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap. */
     public enum Part {
         SIZES,
+        MAPS,
         DELAY,
         NODES,
         FLEET,
@@ -60,6 +63,7 @@ public final class FiguresPage {
     public void write(Part part) throws IOException {
         switch (part) {
             case SIZES -> fill("sizing.md", "sizes", Footprints.HEADER, Footprints.measure().stream());
+            case MAPS -> writeMaps();
             case DELAY ->
                 fill(
                         PERFORMANCE,
@@ -81,6 +85,17 @@ public final class FiguresPage {
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
         }
+    }
+
+    private void writeMaps() throws IOException {
+        List<MapFigures> modes = new ArrayList<>();
+        for (MapFigures.Mode mode : MapFigures.Mode.values()) {
+            MapFigures figures = MapFigures.measure(mode, MapFigures.FULL_SIZE, MapFigures.ROUNDS);
+            out.println(figures.loadRows() + "\n" + figures.changeRow());
+            modes.add(figures);
+        }
+        fill(PERFORMANCE, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
+        fill(PERFORMANCE, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
     }
 
     private void writeNodes() throws IOException {

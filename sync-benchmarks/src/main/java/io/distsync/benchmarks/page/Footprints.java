@@ -10,12 +10,12 @@ import io.distsync.benchmarks.event.Journal;
 import io.distsync.benchmarks.event.ServiceJournal;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.benchmarks.runner.Heap;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.testsupport.redis.RedisServer;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,7 +79,7 @@ final class Footprints {
     }
 
     private static String heap(String item, IntConsumer add) {
-        return row(item, THREADS, add, Footprints::usedHeap);
+        return row(item, THREADS, add, Heap::used);
     }
 
     private static String events(String item, int threads, Fixture fixture) {
@@ -112,11 +112,5 @@ final class Footprints {
         } finally {
             executor.shutdownNow();
         }
-    }
-
-    /** Returns the bytes that remain in use after a garbage collection. */
-    static long usedHeap() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

@@ -4,6 +4,7 @@ import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.ChildProcess;
 import io.distsync.benchmarks.runner.Contender;
 import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.benchmarks.runner.Heap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,12 +81,12 @@ record IdleCost(String mode, String contender, double cpuMillis, double threads,
                     .findFirst()
                     .orElseThrow();
             long threads = threadCount();
-            long heap = Footprints.usedHeap();
+            long heap = Heap.used();
             Fixture fixture = new Fixture();
             contender.setUp().apply(fixture).run(Duration.ZERO);
             return command -> switch (command) {
                 case "threads" -> threadCount() - threads;
-                case "heap" -> Footprints.usedHeap() - heap;
+                case "heap" -> Heap.used() - heap;
                 case "cpu" -> cpuMillis(ProcessHandle.current());
                 case "servers" ->
                     ProcessHandle.current()

@@ -30,7 +30,12 @@ public final class Checks {
 
     /** Waits until the described condition holds, and fails after {@link #TIMEOUT}. */
     public static void eventually(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        eventually(what, TIMEOUT, condition);
+    }
+
+    /** Waits until the described condition holds, and fails after the timeout. */
+    public static void eventually(String what, Duration timeout, BooleanSupplier condition) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             require(what, System.nanoTime() - end < 0);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
