@@ -61,6 +61,12 @@ public final class Processes implements AutoCloseable {
         return launch(main, System.getProperty("java.class.path"), arguments);
     }
 
+    /** Starts a process with a larger heap on the class path of the test and returns its pid. */
+    long launch(Class<?> main, int heapMegabytes, List<String> arguments) {
+        List<String> options = List.of("-Xmx" + heapMegabytes + "m", "-cp", System.getProperty("java.class.path"));
+        return launch(main, options, arguments, this::add).pid();
+    }
+
     /** Starts a process on the given class path and returns its pid. */
     public long launch(Class<?> main, String classPath, List<String> arguments) {
         return launch(main, List.of("-cp", classPath), arguments, this::add).pid();
