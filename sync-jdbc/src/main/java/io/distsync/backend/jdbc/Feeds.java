@@ -26,6 +26,7 @@ final class Feeds {
     /** The topics that this node has read and must report as used. */
     private final Set<String> used = ConcurrentHashMap.newKeySet();
 
+    private final Interest interest = new Interest();
     private final Executor later;
 
     private volatile State state = State.CONNECTING;
@@ -35,18 +36,17 @@ final class Feeds {
         this.later = later;
     }
 
-    /** Starts a follower, and returns the action that removes it. */
-    Runnable attach(String topic, Scope scope, Follower follower, TopicFeed.Source source) {
-        TopicFeed feed = feeds.compute(topic, (name, present) -> {
-            TopicFeed retained = present == null ? new TopicFeed(topic, source, later) : present;
-            retained.retain();
-            return retained;
-        });
-        feed.add(follower, scope, () -> state);
-        return () -> {
-            feed.remove(follower, scope);
-            feeds.computeIfPresent(topic, (name, present) -> present.release() ? null : present);
-        };
+    /** Starts the follower of a topic, and returns the action that removes it. It replaces a follower without subscriptions. */
+    Runnable attach(String topic, Follower follower, TopicFeed.Source source) {
+        TopicFeed feed = new TopicFeed(topic, follower, source, interest, later);
+        feeds.put(topic, feed);
+        feed.start(() -> state);
+        return () -> feeds.remove(topic, feed);
+    }
+
+    /** Stops skipping the commits in a scope, until the returned action runs. */
+    Runnable subscribe(String topic, Scope scope) {
+        return interest.add(topic, scope);
     }
 
     /** Reports a state to all followers. Calls must not overlap. */

@@ -293,7 +293,12 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                         Workers.Effect.NONE,
                         (dialect, connection) ->
                                 dialect.historyWithPayloads(connection, settings.stored(topic), after, limit)));
-        return feeds.attach(settings.stored(topic), scope, follower, source);
+        return feeds.attach(settings.stored(topic), follower, source);
+    }
+
+    @Override
+    protected Runnable onSubscribe(String topic, Scope scope) {
+        return feeds.subscribe(settings.stored(topic), scope);
     }
 
     @Override

@@ -3,57 +3,56 @@ package io.distsync.backend.jdbc;
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
-import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
-import io.distsync.backend.support.SubscriberIndex;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the commits of one topic to its followers on this node. It reads each commit of another node from the log once,
- * however many followers there are. If it cannot continue its position, the followers receive the head and read for
- * themselves. While all followers follow keys, the feed skips the commits of other keys without reading them.
+ * Turns the notices of one topic into commits for its follower. It reads each commit of another node from the log once. If it
+ * cannot continue its position, the follower receives the head and reads for itself. While all subscriptions follow keys, the
+ * feed skips the commits of other keys without reading them.
  */
 final class TopicFeed {
 
     /*
-     * Threads. Only the tasks of the queue call followers and access the fields, except for `size`.
+     * Threads. Only the tasks of the queue call the follower and access the fields.
      *
-     * Invariant. Every follower either receives each commit in its scope after `position`, or has been told to read the log. Such a read
-     * shows as RESYNCING and empties near caches, so the feed finds its position before its followers connect.
+     * Invariant. The follower receives each commit after `position` as changes or as a skip, or has been told to read the log. Such a read
+     * shows as RESYNCING and empties near caches, so the feed finds its position before the follower connects.
      *
-     * Skipping. The position moves without a read only along a notice that links to it and that no follower needs. Each node
+     * Reads. Notices arrive late and repeat each other. The follower would verify each of them with a read, and would queue that read
+     * behind the snapshots. The feed compares them with its position instead, and its reads do not wait for snapshots.
+     *
+     * Skipping. The position moves without a read only along a notice that links to it and that no subscription needs. Each node
      * announces its own commits, so notices overtake each other, and a heartbeat overtakes them too. The feed therefore gives
-     * a missing notice some time before it reads the log. It never delays the read for a notice that a follower needs.
+     * a missing notice some time before it reads the log. It never delays the read for a notice that a subscription needs.
      */
 
     /** The read access to the topic. */
     record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log, Follower.LogReader logWithPayloads) {}
 
-    private static final int PAGE_SIZE = 1_000;
     private static final int MAX_EARLY_NOTICES = 1_000;
 
-    /** No follower has this position, so each follower that receives it reads the log. */
+    /** No topic has this head, so the follower reads the log when it receives it. */
     private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE, 0);
 
-    private final SubscriberIndex followers = new SubscriberIndex();
     private final Executor queue = new SerialQueue();
-    private final AtomicInteger size = new AtomicInteger();
     private final String topic;
+    private final Follower follower;
     private final Source source;
     private final Executor later;
     private final Interest interest;
 
-    /** The notices beyond the position that no follower needs, by their previous link. */
+    /** The notices beyond the position that no subscription needs, by their previous link. */
     private final Map<Long, Notice> early = new HashMap<>();
 
     private Feeds.State state = Feeds.State.CONNECTING;
@@ -71,40 +70,20 @@ final class TopicFeed {
     private @Nullable Version announced;
 
     /** @param later runs a task when a notice that is on its way should have arrived */
-    TopicFeed(String topic, Source source, Executor later) {
+    TopicFeed(String topic, Follower follower, Source source, Interest interest, Executor later) {
         this.topic = topic;
-        this.later = later;
-        this.interest = new Interest(topic);
+        this.follower = follower;
         this.source = source;
+        this.interest = interest;
+        this.later = later;
     }
 
-    /** Counts a follower that is about to be added. */
-    void retain() {
-        size.incrementAndGet();
-    }
-
-    /** Counts a removed follower, and returns whether it was the last one. */
-    boolean release() {
-        return size.decrementAndGet() == 0;
-    }
-
-    /** Adds a follower, and starts it as soon as the state of the connection is known. */
-    void add(Follower follower, Scope scope, Supplier<Feeds.State> current) {
+    /** Adopts the current state of the connection. The follower starts as soon as that state is known. */
+    void start(Supplier<Feeds.State> current) {
         queue.execute(() -> {
-            followers.add(follower, scope);
-            interest.add(scope);
             if (state == Feeds.State.CONNECTING) {
                 changeState(current.get());
-            } else if (attached || state == Feeds.State.DISCONNECTED) {
-                reportAndStart(follower);
             }
-        });
-    }
-
-    void remove(Follower follower, Scope scope) {
-        queue.execute(() -> {
-            followers.remove(follower, scope);
-            interest.remove(scope);
         });
     }
 
@@ -129,20 +108,13 @@ final class TopicFeed {
             await(source.head().get(), page -> {
                 position = page == null ? null : page.head();
                 attached = true;
-                followers.forEach(this::reportAndStart);
+                follower.connected();
+                follower.start();
             });
         } else {
-            followers.forEach(this::reportAndStart);
-        }
-    }
-
-    private void reportAndStart(Follower follower) {
-        if (attached) {
-            follower.connected();
-        } else {
             follower.disconnected();
+            follower.start();
         }
-        follower.start();
     }
 
     /** Accepts a commit of this node. */
@@ -170,7 +142,7 @@ final class TopicFeed {
     /** Accepts the head of a heartbeat while notices arrive. Those of the latest commits may still be on their way. */
     void onHeartbeat(Version head) {
         queue.execute(() -> {
-            if (interest.coversTopic() || (position != null && !head.isNewerThan(position))) {
+            if (interest.coversTopic(topic) || (position != null && !head.isNewerThan(position))) {
                 onPolled(head);
             } else {
                 later.execute(() -> onAnnounced(head));
@@ -183,8 +155,10 @@ final class TopicFeed {
         queue.execute(() -> {
             if (position == null || head.isNewerThan(position)) {
                 announce(head);
-            } else if (head.link() != position.link() && !reading) {
+            } else if (!reading && head.link() != position.link()) {
                 read(position);
+            } else if (!reading) {
+                follower.head(position); // A subscription may wait at a position that the store has lost.
             }
         });
     }
@@ -209,7 +183,7 @@ final class TopicFeed {
                 && !head.isNewerThan(position);
     }
 
-    /** A follower that was added after a notice arrived has read that commit by itself. */
+    /** A subscription that starts after a notice has arrived finds that commit with its own read. */
     private void skip() {
         while (position != null && !reading && !early.isEmpty()) {
             Version current = position;
@@ -220,6 +194,7 @@ final class TopicFeed {
             }
             beforeSkipping = beforeSkipping == null ? current : beforeSkipping;
             position = next.head();
+            follower.skip(next.previousLink(), next.head());
         }
     }
 
@@ -234,25 +209,19 @@ final class TopicFeed {
     }
 
     private void read(Version after) {
-        await(log().history(after, PAGE_SIZE), history -> {
+        Follower.LogReader log = follower.wantsPayloads() ? source.logWithPayloads() : source.log();
+        await(log.history(after, Limits.MAX_PAGE), history -> {
             if (history instanceof History.Changes page) {
                 deliverAll(page.changes());
                 announce(page.head());
             } else if (history instanceof History.Gone gone) {
                 handOver(gone.head());
             } else {
-                // The followers repeat the read with a back-off, and are not current until it succeeds.
+                // The follower repeats the read with a back-off, and is not current until it succeeds.
                 handOver(UNKNOWN);
                 position = null;
             }
         });
-    }
-
-    /** The followers share the changes, so all of them must want the payloads of a keys-only log. */
-    private Follower.LogReader log() {
-        List<Follower> all = new ArrayList<>();
-        followers.forEach(all::add);
-        return all.stream().allMatch(Follower::wantsPayloads) ? source.logWithPayloads() : source.log();
     }
 
     /** Passes the result of a read to the handler, or {@code null} if the read fails. */
@@ -275,27 +244,22 @@ final class TopicFeed {
 
     /** Delivers the commits that continue the position. Commits of this node may have moved it during the read. */
     private void deliverAll(List<Change> changes) {
-        for (int from = 0; from < changes.size(); from += changes.get(from).count()) {
-            if (position != null && changes.get(from).previousLink() == position.link()) {
-                deliver(changes.subList(
-                        from, Math.min(changes.size(), from + changes.get(from).count())));
+        for (List<Change> commit : Commits.split(changes)) {
+            if (position != null && commit.get(0).previousLink() == position.link()) {
+                deliver(commit);
             }
         }
     }
 
     private void deliver(List<Change> commit) {
-        position = last(commit);
+        position = Commits.end(commit);
         beforeSkipping = null;
-        followers.deliver(commit);
+        follower.live(commit);
     }
 
     private void handOver(Version head) {
         position = head;
         beforeSkipping = null;
-        followers.forEach(follower -> follower.head(head));
-    }
-
-    private static Version last(List<Change> commit) {
-        return commit.get(commit.size() - 1).version();
+        follower.head(head);
     }
 }
