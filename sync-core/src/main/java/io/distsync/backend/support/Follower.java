@@ -73,9 +73,6 @@ public final class Follower implements Subscription {
 
     private static final int PAGE_SIZE = Limits.MAX_PAGE;
 
-    /** Beyond this number of queued events, commits are dropped and later read from the log. */
-    private static final int MAX_QUEUED_EVENTS = 16_384;
-
     /** Reads a page of the topic's state, like {@link io.distsync.backend.SyncBackend#read}. */
     @FunctionalInterface
     public interface StateReader {
@@ -95,6 +92,7 @@ public final class Follower implements Subscription {
     private final Watchers watchers = new Watchers();
     private final SharedFeed feed;
     private final Scheduler scheduler;
+    private final MemoryBudget budget;
     private final Mailbox mailbox;
     private final Queue<Runnable> steps = new ArrayDeque<>(2);
     private final Set<GuardedListener> listeners = ConcurrentHashMap.newKeySet(1);
@@ -139,6 +137,7 @@ public final class Follower implements Subscription {
         var source = new SharedFeed.Source(Text.printable(TopicName.given(topic)), state, history, pageSize);
         this.feed = new SharedFeed(source, watchers, this::addStep, scheduler, budget);
         this.scheduler = scheduler;
+        this.budget = budget;
         this.mailbox = Mailbox.direct(feed::recover);
     }
 
@@ -240,9 +239,25 @@ public final class Follower implements Subscription {
             } finally {
                 mailbox.exit();
             }
-        } else if (mailbox.size() <= MAX_QUEUED_EVENTS) {
-            post(() -> accept(changes));
-        } else if (!overflowed) {
+        } else {
+            enqueue(changes);
+        }
+    }
+
+    /** Queues changes within the budget. Other changes are dropped, and later read from the log. */
+    private void enqueue(List<Change> changes) {
+        long bytes = Commits.bytes(changes);
+        if (budget.charge(bytes)) {
+            mailbox.post(() -> {
+                budget.refund(bytes);
+                if (!closed) {
+                    handleLive(changes);
+                }
+            });
+            return;
+        }
+        budget.refund(bytes);
+        if (!overflowed) {
             overflowed = true;
             post(() -> {
                 overflowed = false; // before the read, which must cover every commit dropped under this flag

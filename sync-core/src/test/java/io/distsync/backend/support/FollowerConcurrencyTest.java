@@ -9,7 +9,9 @@ import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.VirtualTime;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,7 +241,12 @@ class FollowerConcurrencyTest {
 
     @Test
     void commitsThatOverflowTheMailboxAreReadFromTheLog() throws Exception {
-        Follower follower = follow();
+        MemoryBudget budget = new MemoryBudget();
+        budget.setLimit(1 << 20);
+        Follower follower = new Follower("t", topic::read, topic::history, time, budget, Limits.MAX_PAGE);
+        var unused = follower.subscribe(Version.ABSENT, Scope.entries(), checker);
+        follower.connected();
+        follower.start();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         checker.duringChanges = () -> {
@@ -257,6 +264,7 @@ class FollowerConcurrencyTest {
 
         assertThat(checker.position).isEqualTo(topic.head());
         assertThat(topic.readCount()).isGreaterThan(reads);
+        assertThat(budget.used()).isZero();
         assertThat(checker.state).isEqualTo(FeedState.CURRENT);
     }
 
