@@ -17,6 +17,7 @@ import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
@@ -55,10 +56,17 @@ import org.jspecify.annotations.Nullable;
 public final class RaftSyncBackend extends ForwardingSyncBackend {
 
     private final RaftNode node;
+    private final StoreClient client;
 
     private RaftSyncBackend(RaftNode node) {
-        super(new StoreClient(node.store()));
+        this(node, new StoreClient(node.store()));
+    }
+
+    private RaftSyncBackend(RaftNode node, StoreClient client) {
+        super(client);
         this.node = node;
+        this.client = client;
+        MemoryBudget.share(this, client);
     }
 
     /** Returns a builder for a member that keeps its data in the directory. The member creates a missing directory. */
@@ -216,6 +224,10 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
 
     RaftNode node() {
         return node;
+    }
+
+    StoreClient client() {
+        return client;
     }
 
     /** A builder for a {@link RaftSyncBackend}. */

@@ -4,8 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -17,6 +19,7 @@ import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +34,9 @@ final class StoreClient extends AbstractSyncBackend {
 
     /** Keeps a renewal with the longest keys below the size limit of a command. */
     private static final int LEASES_PER_COMMAND = 1_000;
+
+    /** A follower decodes a page on the event loop, where commits and heartbeats wait meanwhile. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     private final Store store;
     private final Subscriptions subscriptions;
@@ -65,6 +71,40 @@ final class StoreClient extends AbstractSyncBackend {
     protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
         return isolate(store.current()
                 .thenApply(current -> Detached.history(current.topics().history(topic, after, limit))));
+    }
+
+    /** A page shares its bytes with the state, so shortening it after the read costs little. */
+    @Override
+    protected CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
+        CompletionStage<Page> whole = read(topic, selection);
+        return selection instanceof Selection.Range ? isolate(whole.thenApply(StoreClient::shorten)) : whole;
+    }
+
+    @Override
+    protected CompletionStage<History> readLogPage(String topic, Version after, int limit) {
+        return isolate(history(topic, after, limit)
+                .thenApply(history -> history instanceof History.Changes page ? shorten(page) : history));
+    }
+
+    private static Page shorten(Page page) {
+        List<Entry> entries = page.entries();
+        int count = 0;
+        for (long bytes = 0; count < entries.size() && bytes < PAGE_BYTES; count++) {
+            bytes += entries.get(count).payload().knownSize();
+        }
+        return count == entries.size() ? page : new Page(page.head(), entries.subList(0, count), true);
+    }
+
+    private static History shorten(History.Changes page) {
+        List<Change> changes = page.changes();
+        long bytes = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            bytes += Commits.bytes(changes.get(i));
+            if (bytes >= PAGE_BYTES && changes.get(i).endsCommit()) {
+                return new History.Changes(changes.subList(0, i + 1), page.head());
+            }
+        }
+        return page;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
+import io.distsync.backend.Change.Cause;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
@@ -11,12 +12,15 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Follows the entries of the test topic until its member closes. */
 final class FeedRecorder implements ChangeListener {
 
     final AtomicInteger resets = new AtomicInteger();
+    final AtomicInteger expiries = new AtomicInteger();
+    final List<Integer> pageSizes = new CopyOnWriteArrayList<>();
 
     private volatile FeedState state = FeedState.RESYNCING;
     private volatile Version position = Version.ABSENT;
@@ -38,11 +42,15 @@ final class FeedRecorder implements ChangeListener {
 
     @Override
     public void onSnapshot(Page page) {
+        pageSizes.add(page.entries().size());
         position = page.head();
     }
 
     @Override
     public void onChanges(List<Change> changes) {
+        if (changes.get(0).cause() == Cause.EXPIRED) {
+            expiries.incrementAndGet();
+        }
         position = changes.get(changes.size() - 1).version();
     }
 
