@@ -125,6 +125,13 @@ interface Dialect {
     /** Locks the head, expires the overdue entries of the selection and reads the others. */
     Page expireAndRead(Connection connection, String topic, Selection selection, Locking locking) throws SQLException;
 
+    /** Reads like {@link #read}, but ends the range with the entry that reaches a size. The next page may then be empty. */
+    Read readBounded(Connection connection, String topic, Selection.Range range) throws SQLException;
+
+    /** Combines {@link #expireAndRead} with the bound of {@link #readBounded}. */
+    Page expireAndReadBounded(Connection connection, String topic, Selection.Range range, Locking locking)
+            throws SQLException;
+
     /** Evaluates a commit, and throws a {@link RejectedException} if the contract rejects it. */
     CommitResult commit(Connection connection, String topic, Commit commit, Locking locking) throws SQLException;
 

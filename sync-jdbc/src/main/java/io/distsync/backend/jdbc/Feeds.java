@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -70,6 +72,14 @@ final class Feeds {
             topics.add(next.next());
         }
         return topics;
+    }
+
+    /** Returns a stage that completes when a follower may {@linkplain TopicFeed#startRead start a read}. */
+    CompletionStage<Boolean> mayRead(String topic) {
+        TopicFeed feed = feeds.get(topic);
+        return feed == null
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.supplyAsync(() -> true, feed::startRead);
     }
 
     /** Passes an event to the feed of a topic, if this node follows the topic. */

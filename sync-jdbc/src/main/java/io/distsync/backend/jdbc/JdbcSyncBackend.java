@@ -19,6 +19,7 @@ import io.distsync.backend.support.Follower;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -75,6 +76,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Migration migration;
     private final Monitor monitor;
     private final BackgroundReads backgroundReads;
+    private final ChargedReplies replies = new ChargedReplies(MemoryBudget.of(this));
 
     private JdbcSyncBackend(DataSource dataSource, JdbcSettings settings, Scheduler scheduler) {
         super(new BackendInfo("jdbc", true, settings.maxPayloadBytes(), null, Map.of()), scheduler);
@@ -211,31 +213,40 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     protected CompletionStage<Page> doRead(String topic, Selection selection) {
         String stored = settings.stored(topic);
-        return workers.submit(
-                        "the read of topic '" + topic + "'",
-                        Workers.Effect.NONE,
-                        (dialect, connection) -> dialect.read(connection, stored, selection, false))
-                .thenCompose(read -> {
-                    if (read.reportUse() && settings.sweeps()) {
-                        feeds.markUsed(stored);
-                    }
-                    return read.page() != null && read.staged().isEmpty()
-                            ? CompletableFuture.completedFuture(read.page())
-                            : expireAndRead(stored, selection);
-                });
+        return read(
+                stored,
+                (dialect, connection) -> dialect.read(connection, stored, selection, false),
+                (dialect, connection, locking) -> dialect.expireAndRead(connection, stored, selection, locking));
+    }
+
+    /** Makes the first call, and then the second one if the selection has overdue or staged entries. */
+    private CompletionStage<Page> read(
+            String stored, Database.Call<Dialect.Read> plain, HeadWriter.Call<Page> expiring) {
+        return workers.submit(readOf(stored), Workers.Effect.NONE, plain).thenCompose(read -> {
+            if (read.reportUse() && settings.sweeps()) {
+                feeds.markUsed(stored);
+            }
+            return read.page() != null && read.staged().isEmpty()
+                    ? CompletableFuture.completedFuture(read.page())
+                    : readWithLock(stored, expiring);
+        });
     }
 
     private CompletableFuture<Page> expireAndRead(String stored, Selection selection) {
-        String action = "the read of topic '" + JdbcSettings.unprefixed(stored) + "'";
-        return writer.submit(
-                        stored,
-                        action,
-                        Workers.Effect.NONE,
-                        (dialect, connection, locking) -> dialect.expireAndRead(connection, stored, selection, locking))
-                .thenApply(page -> {
-                    announcer.announce(stored, page.head());
-                    return page;
-                });
+        return readWithLock(
+                stored,
+                (dialect, connection, locking) -> dialect.expireAndRead(connection, stored, selection, locking));
+    }
+
+    private CompletableFuture<Page> readWithLock(String stored, HeadWriter.Call<Page> call) {
+        return writer.submit(stored, readOf(stored), Workers.Effect.NONE, call).thenApply(page -> {
+            announcer.announce(stored, page.head());
+            return page;
+        });
+    }
+
+    private static String readOf(String stored) {
+        return "the read of topic '" + JdbcSettings.unprefixed(stored) + "'";
     }
 
     @Override
@@ -287,18 +298,37 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         monitor.start();
         TopicFeed.Source source = new TopicFeed.Source(
                 () -> readForFollower(() -> read(topic, Selection.none())),
-                (after, limit) -> history(topic, after, limit),
-                (after, limit) -> workers.submit(
+                (after, limit) -> replies.ofLog(history(topic, after, limit)),
+                (after, limit) -> replies.ofLog(workers.submit(
                         "the read of the log of topic '" + topic + "'",
                         Workers.Effect.NONE,
                         (dialect, connection) ->
-                                dialect.historyWithPayloads(connection, settings.stored(topic), after, limit)));
+                                dialect.historyWithPayloads(connection, settings.stored(topic), after, limit))));
         return feeds.attach(settings.stored(topic), follower, source);
     }
 
     @Override
     protected Runnable onSubscribe(String topic, Scope scope) {
         return feeds.subscribe(settings.stored(topic), scope);
+    }
+
+    @Override
+    protected CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
+        if (!(selection instanceof Selection.Range range)) {
+            return replies.ofEntries(super.readSnapshotPage(topic, selection));
+        }
+        String stored = settings.stored(topic);
+        return replies.ofEntries(feeds.mayRead(stored)
+                .thenCompose(now -> readForFollower(() -> read(
+                        stored,
+                        (dialect, connection) -> dialect.readBounded(connection, stored, range),
+                        (dialect, connection, locking) ->
+                                dialect.expireAndReadBounded(connection, stored, range, locking)))));
+    }
+
+    @Override
+    protected CompletionStage<History> readLogPage(String topic, Version after, int limit) {
+        return replies.ofLog(super.readLogPage(topic, after, limit));
     }
 
     @Override

@@ -35,6 +35,7 @@ import org.postgresql.util.PSQLWarning;
 final class PostgresDialect implements Dialect {
 
     private static final int MAX_HISTORY_BYTES = 8 << 20;
+    private static final int MAX_SNAPSHOT_BYTES = 4 << 20;
     private static final int MAX_SWEEP = 200;
 
     /** PostgreSQL limits a notification to 8,000 bytes. */
@@ -61,6 +62,13 @@ final class PostgresDialect implements Dialect {
             FROM (VALUES (?::text, ?::bigint, ?::integer, ?::integer)) AS p (topic, after, changes, bytes),
                 {schema}.sync_history(p.topic, p.after, p.changes, p.bytes) h
             """;
+
+    /** Omits the entries that follow {@link #MAX_SNAPSHOT_BYTES} of payloads. The server never loads a large value for its length. */
+    private static final String BOUNDED = """
+            SELECT tag, index, epoch, revision, link, key, lease, CASE WHEN tag = 'entry' THEN payload ELSE '' END AS payload
+            FROM (SELECT *, sum(octet_length(payload)) FILTER (WHERE tag = 'entry') OVER (ROWS UNBOUNDED PRECEDING) AS bytes
+                FROM ({call}) reply) counted
+            WHERE tag <> 'entry' OR bytes - octet_length(payload) < {bytes}""".replace("{bytes}", Integer.toString(MAX_SNAPSHOT_BYTES));
 
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
@@ -165,6 +173,30 @@ final class PostgresDialect implements Dialect {
                 locking,
                 arguments -> arguments.text(topic).selection(selection).locking(locking),
                 rows -> requireNonNull(PostgresReplies.read(rows, selection).page()));
+    }
+
+    @Override
+    public Read readBounded(Connection connection, String topic, Selection.Range range) throws SQLException {
+        return callBounded(
+                connection, read, range, arguments -> arguments.text(topic).selection(range));
+    }
+
+    @Override
+    public Page expireAndReadBounded(Connection connection, String topic, Selection.Range range, Locking locking)
+            throws SQLException {
+        Binder binder = arguments -> arguments.text(topic).selection(range).locking(locking);
+        return requireNonNull(
+                callBounded(connection, expireAndRead, range, binder).page());
+    }
+
+    private Read callBounded(Connection connection, String call, Selection.Range range, Binder binder)
+            throws SQLException {
+        return call(
+                connection,
+                BOUNDED.replace("{call}", call),
+                false,
+                binder,
+                rows -> PostgresReplies.read(rows, range, MAX_SNAPSHOT_BYTES));
     }
 
     @Override

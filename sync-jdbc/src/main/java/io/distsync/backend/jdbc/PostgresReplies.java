@@ -43,6 +43,7 @@ final class PostgresReplies {
         private boolean overdue;
         private final Map<String, Payload> staged = new HashMap<>();
         private boolean reportUse;
+        private long payloadBytes;
 
         void add(String tag, ResultSet row) throws SQLException {
             switch (tag) {
@@ -50,7 +51,11 @@ final class PostgresReplies {
                     head = version(row);
                     reportUse = row.getInt("index") == 1;
                 }
-                case "entry" -> entries.add(entry(row));
+                case "entry" -> {
+                    Entry entry = entry(row);
+                    entries.add(entry);
+                    payloadBytes += entry.payload().knownSize();
+                }
                 case "overdue" -> {
                     if (row.getInt("index") == 1) {
                         staged.put(StoredText.decode(row.getBytes("key")), Payload.ofBytes(row.getBytes("payload")));
@@ -76,12 +81,20 @@ final class PostgresReplies {
     }
 
     static Dialect.Read read(ResultSet rows, Selection selection) throws SQLException {
+        return read(rows, selection, Long.MAX_VALUE);
+    }
+
+    /** Converts a reply that lacks the entries after a number of payload bytes. */
+    static Dialect.Read read(ResultSet rows, Selection selection, long maxBytes) throws SQLException {
         Selected selected = new Selected();
         while (rows.next()) {
             selected.add(rows.getString("tag"), rows);
         }
-        return new Dialect.Read(
-                selected.overdue ? null : selected.toPage(selection), selected.reportUse, selected.staged);
+        Page page = selected.toPage(selection);
+        if (selected.payloadBytes >= maxBytes) {
+            page = new Page(page.head(), page.entries(), true);
+        }
+        return new Dialect.Read(selected.overdue ? null : page, selected.reportUse, selected.staged);
     }
 
     static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps, Consumer<String> contended)

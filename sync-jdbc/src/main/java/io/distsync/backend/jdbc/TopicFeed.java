@@ -117,6 +117,14 @@ final class TopicFeed {
         }
     }
 
+    /**
+     * Starts a read for the follower, but not inside a task of this feed. A follower requests the next page of a snapshot before it
+     * decodes the last one, so the thread of that task could otherwise stay in the follower, and stall the feed, for a whole load.
+     */
+    void startRead(Runnable read) {
+        queue.execute(read);
+    }
+
     /** Accepts a commit of this node. */
     void onCommit(List<Change> commit) {
         queue.execute(() -> {
