@@ -53,6 +53,10 @@ final class Sweeper {
     /** Starts a sweep unless one is running. */
     void start() {
         outbox.sweep();
+        resume();
+    }
+
+    private void resume() {
         if (running.compareAndSet(false, true)) {
             step();
         }
@@ -81,12 +85,18 @@ final class Sweeper {
         }
     }
 
-    /** A busy topic may be locked at every sweep, so its expiry waits for the lock like a commit. */
+    /**
+     * A busy topic may be locked at every sweep, so its expiry waits for the lock like a commit. The sweep then continues, because
+     * a burst would otherwise advance by one step for each heartbeat.
+     */
     private void expireAfterLock(String topic, List<String> keys) {
         if (waitingForLock.add(topic)) {
-            var unused = expireAndRead
-                    .apply(topic, Selection.keys(keys))
-                    .handle((page, failure) -> waitingForLock.remove(topic));
+            var unused = expireAndRead.apply(topic, Selection.keys(keys)).whenComplete((page, failure) -> {
+                waitingForLock.remove(topic);
+                if (page != null && page.entries().isEmpty()) {
+                    resume();
+                }
+            });
         }
     }
 }
