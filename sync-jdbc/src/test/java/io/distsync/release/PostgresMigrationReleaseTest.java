@@ -49,7 +49,7 @@ class PostgresMigrationReleaseTest {
             });
 
             Node current = NodeProcess.launch(processes, Release.current(), store.arguments());
-            eventually().until(() -> store.server().query("postgres", "SELECT layout FROM sync_store"), "2"::equals);
+            eventually().until(() -> store.server().query("postgres", "SELECT layout FROM sync_store"), "3"::equals);
             current.increment("state", 20);
             stopped.set(true);
             load.join();

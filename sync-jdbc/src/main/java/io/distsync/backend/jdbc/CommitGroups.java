@@ -94,7 +94,7 @@ final class CommitGroups {
         @Override
         public void run(Database.Session session, Consumer<Boolean> giveBack) {
             List<Member> members = new ArrayList<>(List.of(this));
-            if (database.hasCurrentLayout()) {
+            if (database.hasLayoutTwo()) {
                 members.addAll(workers.pool().withdraw(Member.class, MAX_COMMITS - 1));
             }
             (members.size() == 1 ? alone : attempt(members)).run(session, giveBack);

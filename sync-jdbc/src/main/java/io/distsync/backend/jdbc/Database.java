@@ -76,8 +76,9 @@ final class Database {
         layout = found;
     }
 
-    boolean hasCurrentLayout() {
-        return layout >= PostgresSchema.LAYOUT;
+    /** Returns whether the store has at least layout 2, and thus turns, staged appends and groups of commits. */
+    boolean hasLayoutTwo() {
+        return layout >= 2;
     }
 
     /**

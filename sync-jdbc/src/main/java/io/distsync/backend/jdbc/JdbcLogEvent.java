@@ -21,7 +21,7 @@ enum JdbcLogEvent implements DocumentedLogEvent {
     MIGRATION_NEEDED(
             "sync.jdbc.migration_needed",
             Level.WARN,
-            "the node works without turns until the named script has run; logged once"),
+            "until the named scripts have run, listeners can miss a burst of expiries, and in layout 1 nodes do not take turns; logged once"),
     POLLING(
             "sync.jdbc.polling",
             Level.INFO,

@@ -151,7 +151,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     public BackendTransaction join(Connection connection) {
         Dialect dialect = dialect(false);
         joinable.check(requireNonNull(connection, "connection"), dialect);
-        return new JoinedTransaction(connection, dialect, settings, announcer, mover, database.hasCurrentLayout());
+        return new JoinedTransaction(connection, dialect, settings, announcer, mover, database.hasLayoutTwo());
     }
 
     /**
@@ -408,8 +408,8 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
         /**
          * Sets whether the backend creates missing tables and functions and migrates those of an earlier release, which is the
-         * default. Otherwise, run {@code postgresql/V1__distsync.sql} and then {@code layouts/distsync-layout-2.sql}. The jar
-         * has both scripts below {@code io/distsync/backend/jdbc}.
+         * default. Otherwise, run {@code postgresql/V1__distsync.sql}, {@code layouts/distsync-layout-2.sql} and
+         * {@code layouts/distsync-layout-3.sql} in this order. The jar has the scripts below {@code io/distsync/backend/jdbc}.
          */
         public Builder createSchema(boolean value) {
             createSchema = value;

@@ -130,7 +130,7 @@ final class JdbcTurns extends AbstractTurns {
 
     /** Returns the call for a commit outside a turn. */
     HeadWriter.Call<CommitResult> commit(String stored, Commit commit) {
-        return (dialect, connection, locking) -> database.hasCurrentLayout()
+        return (dialect, connection, locking) -> database.hasLayoutTwo()
                 ? record(commit, dialect.places().commit(connection, stored, commit, locking))
                 : dialect.commit(connection, stored, commit, locking);
     }

@@ -37,7 +37,7 @@ final class JoinedTransaction implements BackendTransaction {
     private final JdbcSettings settings;
     private final Announcer announcer;
     private final Mover mover;
-    private final boolean hasCurrentLayout;
+    private final boolean hasLayoutTwo;
     private final Map<String, JoinedStaging> areas = new HashMap<>();
 
     /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
@@ -54,13 +54,13 @@ final class JoinedTransaction implements BackendTransaction {
             JdbcSettings settings,
             Announcer announcer,
             Mover mover,
-            boolean hasCurrentLayout) {
+            boolean hasLayoutTwo) {
         this.connection = connection;
         this.dialect = dialect;
         this.settings = settings;
         this.announcer = announcer;
         this.mover = mover;
-        this.hasCurrentLayout = hasCurrentLayout;
+        this.hasLayoutTwo = hasLayoutTwo;
     }
 
     @Override
@@ -119,7 +119,7 @@ final class JoinedTransaction implements BackendTransaction {
 
     private boolean hasWritten(String stored, Selection selection) {
         JoinedStaging area = areas.get(stored);
-        return !hasCurrentLayout
+        return !hasLayoutTwo
                 || locked.contains(stored)
                 || (area != null && area.refresh().hasStaged(selection));
     }
@@ -134,7 +134,7 @@ final class JoinedTransaction implements BackendTransaction {
     @Override
     public Optional<StagingArea> staging(String topic) {
         String stored = stored(topic);
-        return hasCurrentLayout && !locked.contains(stored) && mover.hasStarted()
+        return hasLayoutTwo && !locked.contains(stored) && mover.hasStarted()
                 ? Optional.of(areas.computeIfAbsent(stored, absent -> new JoinedStaging(this, mover, stored))
                         .refresh())
                 : Optional.empty();
@@ -181,7 +181,7 @@ final class JoinedTransaction implements BackendTransaction {
     /** Before its first lock in a topic, the transaction gives way to the nodes that are waiting for their turn. */
     Dialect.Locking locking(List<String> topics, Collection<String> keys) {
         List<String> awaited = topics.stream()
-                .filter(topic -> hasCurrentLayout && !locked.contains(topic))
+                .filter(topic -> hasLayoutTwo && !locked.contains(topic))
                 .toList();
         locked.addAll(awaited);
         return new Dialect.Locking(

@@ -41,7 +41,7 @@ final class Migration {
     /** Starts the script if it is needed and allowed. The future completes normally when no attempt is running. */
     synchronized CompletableFuture<?> runIfDue() {
         // If an earlier layout returns, a dump is being restored, and the node must not interfere.
-        mayRun &= !database.hasCurrentLayout();
+        mayRun &= database.layout() < PostgresSchema.LAYOUT;
         if (mayRun && attempt.isDone() && System.nanoTime() - nextAttemptNanos >= 0) {
             nextAttemptNanos = System.nanoTime() + RETRY_AFTER.toNanos();
             attempt = workers.submit("the migration", Workers.Effect.NONE, Dialect::migrate)
@@ -64,13 +64,15 @@ final class Migration {
     }
 
     private void report(String cause) {
-        if (!reported) {
+        int layout = database.layout();
+        if (!reported && layout < PostgresSchema.LAYOUT) {
             reported = true;
             JdbcLogEvent.MIGRATION_NEEDED
                     .on(log)
                     .log(
-                            "The distsync tables have layout 1, so contending nodes do not take turns; run {} as their owner{}",
-                            PostgresScript.LAYOUT_2.location(),
+                            "The distsync tables have layout {}; run {} as their owner{}",
+                            layout,
+                            PostgresScript.locationsAfter(layout),
                             cause);
         }
     }
@@ -82,7 +84,11 @@ final class Migration {
             return Map.of();
         }
         return layout < PostgresSchema.LAYOUT
-                ? Map.of("layout", String.valueOf(layout), "neededScript", PostgresScript.LAYOUT_2.location())
+                ? Map.of(
+                        "layout",
+                        String.valueOf(layout),
+                        "neededScript",
+                        PostgresScript.after(layout).get(0).location())
                 : Map.of("layout", String.valueOf(layout));
     }
 }

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,12 +17,11 @@ import org.slf4j.LoggerFactory;
 final class PostgresSchema {
 
     static final int OLDEST_SERVER = 14;
-    static final int LAYOUT = 2;
+    static final int LAYOUT = 3;
 
     private static final Logger log = LoggerFactory.getLogger(PostgresSchema.class);
 
-    private static final String SCRIPTS =
-            PostgresScript.LAYOUT_1.location() + " and " + PostgresScript.LAYOUT_2.location();
+    private static final String SCRIPTS = PostgresScript.locationsAfter(0);
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
@@ -175,7 +175,11 @@ final class PostgresSchema {
                 statement.execute("COMMIT");
                 return layout;
             }
-            statement.execute(PostgresScript.LAYOUT_2.text() + "COMMIT");
+            // The layout is 0 during a restore, which the script of layout 2 refuses.
+            String scripts = PostgresScript.after(Math.max(1, layout)).stream()
+                    .map(PostgresScript::text)
+                    .collect(Collectors.joining());
+            statement.execute(scripts + "COMMIT");
             JdbcLogEvent.SCHEMA_MIGRATED
                     .on(log)
                     .log("Migrated the distsync tables in schema {} to layout {}", quote(schema), LAYOUT);
@@ -220,7 +224,8 @@ final class PostgresSchema {
                     JdbcSetupException.Problem.UNKNOWN_LAYOUT,
                     "the distsync functions in schema " + quote(schema) + " are missing or belong to another schema; "
                             + "after renaming or copying a schema, run the last DO block of "
-                            + (layout < LAYOUT ? PostgresScript.LAYOUT_1.location() : "both " + SCRIPTS) + " in it");
+                            + PostgresScript.LAYOUT_1.location()
+                            + (layout < 2 ? "" : " and of " + PostgresScript.LAYOUT_2.location()) + " in it");
         }
         return layout;
     }

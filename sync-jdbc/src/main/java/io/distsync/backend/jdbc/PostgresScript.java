@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,12 +14,23 @@ import java.util.stream.Stream;
 /** The scripts that create the layouts, in their order. */
 enum PostgresScript {
     LAYOUT_1("postgresql/V1__distsync.sql"),
-    LAYOUT_2("layouts/distsync-layout-2.sql");
+    LAYOUT_2("layouts/distsync-layout-2.sql"),
+    LAYOUT_3("layouts/distsync-layout-3.sql");
 
     private final String resource;
 
     PostgresScript(String resource) {
         this.resource = resource;
+    }
+
+    /** Returns the scripts that a store with a layout still needs. */
+    static List<PostgresScript> after(int layout) {
+        return Stream.of(values()).skip(layout).toList();
+    }
+
+    /** Names the scripts that a store with a layout still needs. */
+    static String locationsAfter(int layout) {
+        return after(layout).stream().map(PostgresScript::location).collect(Collectors.joining(" and then "));
     }
 
     String location() {

@@ -117,6 +117,62 @@ class PostgresFeedTest {
         put(topic.name(), "key", 1, length, LeaseRule.none());
     }
 
+    @Test
+    @DisplayName("F39: the log keeps a burst of expiries for 30 seconds, also beside other commits")
+    void logKeepsABurstOfExpiries() {
+        put(TOPIC, "seat", 3_000, 1, HOUR);
+        SyncBackend reader = store.open();
+        Recorder recorder = new Recorder().follow(reader, TOPIC);
+        store.cut(reader);
+
+        store.advance(Duration.ofHours(2));
+        store.advance(Duration.ofSeconds(29));
+        put(TOPIC, "other", 1_500, 1, LeaseRule.none());
+        store.heal(reader);
+
+        recorder.awaitExpiries(3_000);
+        store.advance(Duration.ofSeconds(1));
+        put(TOPIC, "other", 1_500, 1, LeaseRule.none());
+        assertThat(store.holds("NOT EXISTS (SELECT FROM sync_log WHERE kinds = 'e')"))
+                .isTrue();
+    }
+
+    @Test
+    @FullBuildTest
+    @DisplayName("F39: 100,000 expiries reach a listener on another node beside traffic")
+    void hundredThousandExpiriesArriveBesideTraffic() {
+        put(TOPIC, "seat", 100_000, 1, HOUR);
+        AtomicInteger expiries = new AtomicInteger();
+        AtomicInteger writes = new AtomicInteger();
+        try (SyncService reader = SyncService.using(store.open())) {
+            SyncMap<String> map = reader.map(Topic.of(TOPIC, String.class));
+            map.follow(
+                    Scope.entries(),
+                    Version.ABSENT,
+                    changes -> changes.forEach(
+                            change -> (change.cause() == Cause.EXPIRED ? expiries : writes).incrementAndGet()));
+            eventually().until(() -> writes.get() == 100_000);
+            AtomicBoolean stopped = new AtomicBoolean();
+            CompletableFuture<Boolean> traffic = Contention.inThread(() -> {
+                while (!stopped.get()) {
+                    put(TOPIC, "other", 1, 1, LeaseRule.none());
+                }
+                return true;
+            });
+
+            try {
+                store.execute(
+                        "UPDATE clock SET now = now + " + Duration.ofHours(2).toMillis());
+
+                eventually().untilAsserted(() -> assertThat(expiries).hasValue(100_000));
+            } finally {
+                stopped.set(true);
+            }
+            join(traffic);
+            assertThat(writes).hasValueGreaterThan(100_000);
+        }
+    }
+
     @ParameterizedTest(name = "overdue entries: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName("F38: a page of a snapshot ends after 4 MiB, and counts against the budget")

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests the step from layout 1 to layout 2. */
+/** Tests the steps from layout 1 to the current layout. */
 @ServerTest
 class PostgresMigrationTest {
 
@@ -120,7 +120,15 @@ class PostgresMigrationTest {
 
             takeATurn(node);
             assertThat(increment(service)).isEqualTo(3);
-            assertThat(node.info().details()).containsEntry("layout", "2").doesNotContainKey("neededScript");
+            assertThat(node.info().details()).containsEntry("layout", "2");
+            assertThat(node.info().details().get("neededScript")).endsWith("distsync-layout-3.sql");
+
+            execute(PostgresScript.LAYOUT_3.text());
+
+            eventually()
+                    .untilAsserted(() -> assertThat(node.info().details())
+                            .containsEntry("layout", "3")
+                            .doesNotContainKey("neededScript"));
             assertThat(logged("distsync-layout-2.sql")).isOne();
         }
     }
@@ -152,6 +160,26 @@ class PostgresMigrationTest {
         execute("UPDATE sync_store SET layout = 3");
 
         assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_2.text())).hasMessageContaining("later layout");
+    }
+
+    @Test
+    void thirdScriptNeedsLayoutTwoIsRepeatableAndNeverLowersTheLayout() {
+        assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_3.text())).hasMessageContaining("distsync-layout-2.sql");
+        execute(PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_3.text());
+        execute("TRUNCATE sync_store, sync_topic, sync_entry, sync_log, sync_fence; SELECT sync_initialize()");
+        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("3");
+        execute("UPDATE sync_store SET layout = 4");
+
+        assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_3.text())).hasMessageContaining("later layout");
+    }
+
+    @Test
+    void nodeMigratesLayoutTwo() {
+        execute(PostgresScript.LAYOUT_2.text());
+
+        startAndTakeATurn("postgres");
+
+        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("3");
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 class PostgresSchemaTest {
 
     private static final Topic<Long> COUNT = Topic.of("count", Long.class).withInitial(() -> 0L);
-    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 3, oldest_layout = 3";
+    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 4, oldest_layout = 4";
 
     private final PostgresServer server = PostgresServer.shared();
     private final String database = server.createDatabase();
@@ -53,11 +53,11 @@ class PostgresSchemaTest {
     @DisplayName("S18: a node refuses a layout that it does not know, and accepts a compatible one")
     void unknownLayoutIsRefusedAtTheStart() {
         increment(builder());
-        server.execute(database, "UPDATE sync_store SET layout = 3");
+        server.execute(database, "UPDATE sync_store SET layout = 4");
         assertThat(increment(builder())).isEqualTo(2);
 
         server.execute(database, NEWER_LAYOUT);
-        assertRefused(builder(), Problem.UNKNOWN_LAYOUT, "layout 3");
+        assertRefused(builder(), Problem.UNKNOWN_LAYOUT, "layout 4");
     }
 
     @Test
@@ -71,7 +71,7 @@ class PostgresSchemaTest {
 
             eventually()
                     .untilAsserted(() ->
-                            assertThat(backend.info().details().get("problem")).contains("layout 3"));
+                            assertThat(backend.info().details().get("problem")).contains("layout 4"));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
             assertThat(server.query(database, "SELECT max(revision) FROM sync_topic"))
@@ -111,7 +111,7 @@ class PostgresSchemaTest {
     void renamedSchemaIsRefusedUntilItsFunctionsAreRebound() {
         increment(builder().schema("before"));
         server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
-        for (PostgresScript layout : PostgresScript.values()) {
+        for (PostgresScript layout : List.of(PostgresScript.LAYOUT_1, PostgresScript.LAYOUT_2)) {
             assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
 
             String script = layout.text();
