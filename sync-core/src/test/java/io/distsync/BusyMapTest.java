@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -126,6 +127,50 @@ class BusyMapTest {
     }
 
     @Test
+    @DisplayName("F34: a listener keeps its first entries if the buffer drops them, and continues from the log")
+    void listenerKeepsItsFirstEntries() {
+        MemoryBudget.of(backend).setLimit(1_000);
+        backend.readable = new CompletableFuture<>();
+        Gate gate = new Gate();
+        Copy onReplica = new Copy();
+        map.follow(Scope.entries(), Version.ABSENT, new MapListener<>() {
+            @Override
+            public void onChanges(List<MapChange<String>> changes) {
+                onReplica.apply(changes);
+            }
+
+            @Override
+            public void onState(FeedState state) {
+                gate.pass();
+            }
+        });
+        MapRecorder<String> withOwnLoad = new MapRecorder<>() {
+            @Override
+            public void onState(FeedState state) {
+                gate.pass();
+            }
+        };
+        map.follow(Scope.entries(), Version.ABSENT, withOwnLoad);
+        backend.followers.forEach(Follower::disconnected);
+        gate.awaitArrival();
+        backend.followers.forEach(Follower::connected);
+        backend.readable.complete(true);
+        List<Version> later = IntStream.range(0, 50)
+                .mapToObj(i -> writer.put("key0", "later").version())
+                .toList();
+
+        gate.open();
+
+        eventually().untilAsserted(() -> {
+            assertThat(onReplica.entries).isEqualTo(stored());
+            assertThat(versionsOf(withOwnLoad.entries())).isEqualTo(stored());
+        });
+        assertThat(List.copyOf(onReplica.versions)).endsWith(later.toArray(Version[]::new));
+        assertThat(withOwnLoad.versions()).isEqualTo(later);
+        assertThat(Nodes.listeners(node)).hasSize(2).allMatch(listener -> listener.resets() == 0);
+    }
+
+    @Test
     @DisplayName("F32: replicas and lambdas share one load, whenever they start")
     void replicasAndLambdasShareOneLoad() {
         List<Copy> copies = new ArrayList<>();
@@ -210,6 +255,7 @@ class BusyMapTest {
         final AtomicInteger loads = new AtomicInteger();
         final AtomicInteger pages = new AtomicInteger();
         final AtomicInteger logChanges = new AtomicInteger();
+        volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
         volatile boolean holdsStart;
         volatile boolean dropsCommits;
 
@@ -224,7 +270,7 @@ class BusyMapTest {
             } else if (busy && pages.incrementAndGet() <= MAX_BUSY_PAGES) {
                 makeTraffic();
             }
-            return store.read(topic, selection);
+            return readable.thenCompose(now -> store.read(topic, selection));
         }
 
         @Override

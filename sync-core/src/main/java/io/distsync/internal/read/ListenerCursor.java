@@ -7,6 +7,7 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +20,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListenerCursor<E> {
 
+    /** A position in the topic, with the items that a listener needs there apart from the changes. */
+    record Mark<E>(Version position, List<E> items) {}
+
     /**
-     * The end of the buffer at one moment.
-     *
-     * @param status the items that a listener needs at this position, apart from the changes
+     * The mark at which listeners begin. The writer sets it when it has their first contents. It lies outside the buffer, so that
+     * the log can continue it if the buffer drops those contents.
      */
-    record End<E>(Version position, List<E> status) {}
+    static final class Start<E> {
+
+        private volatile @Nullable Mark<E> mark;
+
+        void set(Version position, List<E> items) {
+            mark = new Mark<>(position, items);
+        }
+    }
 
     /** The writer of the buffer. */
     interface Source<E> {
 
         /** Moves the cursor to the end of the buffer. */
-        End<E> skip(SharedQueue<E>.Cursor cursor);
+        Mark<E> skip(SharedQueue<E>.Cursor cursor);
 
         /** Moves the cursor to the end of the buffer, and returns the items that reset a listener from the given position. */
         List<E> reset(SharedQueue<E>.Cursor cursor, Version from);
@@ -38,8 +48,9 @@ final class ListenerCursor<E> {
         /** Returns the items for a commit from the log, which may include changes of other keys. */
         List<E> itemsOf(List<Change> commit);
 
-        /** Returns the position of a listener after an item. The result is absent if the log cannot continue from there. */
-        Version positionAfter(E item, Version before);
+        /** Returns the position of a listener after an item, or {@code null} if the log cannot continue from there. */
+        @Nullable
+        Version positionAfter(E item, @Nullable Version before);
     }
 
     private final String topic;
@@ -47,22 +58,29 @@ final class ListenerCursor<E> {
     private final SharedQueue<E>.Cursor cursor;
     private final ServiceContext context;
     private final Queue<E> pending; // precedes the next item of the buffer
-    private Version position;
+    private @Nullable Version position;
+    private @Nullable Start<E> start; // until the listener has a position
     private volatile @Nullable LogReplay replay;
     private List<E> statusAfterReplay = List.of();
 
-    /** @param first the items that precede the buffer */
+    /**
+     * @param first the items that precede the buffer
+     * @param position the position before those items, if the log can continue it
+     * @param start the start of a listener whose first contents are still to come
+     */
     ListenerCursor(
             String topic,
             Source<E> source,
             List<E> first,
-            Version position,
+            @Nullable Version position,
+            @Nullable Start<E> start,
             SharedQueue<E>.Cursor cursor,
             ServiceContext context) {
         this.topic = topic;
         this.source = source;
         this.pending = new ArrayDeque<>(first);
         this.position = position;
+        this.start = start;
         this.cursor = cursor;
         this.context = context;
     }
@@ -88,19 +106,30 @@ final class ListenerCursor<E> {
             }
             if (item != null) {
                 position = source.positionAfter(item, position);
+                start = position == null ? start : null;
                 return item;
             }
         }
     }
 
     private void onOverflow(SerialTask task) {
-        if (position.isAbsent() || !Broadcast.isBoundedByBudget(context)) {
-            pending.addAll(source.reset(cursor, position));
-        } else {
-            End<E> end = source.skip(cursor);
-            statusAfterReplay = end.status();
+        Mark<E> first = start == null ? null : start.mark;
+        if (!Broadcast.isBoundedByBudget(context) || (position == null && first == null)) {
+            reset();
+        } else if (position != null) {
+            Mark<E> end = source.skip(cursor);
+            statusAfterReplay = end.items();
             replay = new LogReplay(topic, position, end.position(), task::wake, context);
+        } else if (first != null) {
+            start = null;
+            position = first.position();
+            pending.addAll(first.items());
         }
+    }
+
+    private void reset() {
+        start = null;
+        pending.addAll(source.reset(cursor, Objects.requireNonNullElse(position, Version.ABSENT)));
     }
 
     /** Returns false while the replay waits for the store. */
@@ -114,7 +143,7 @@ final class ListenerCursor<E> {
             pending.addAll(statusAfterReplay);
         } else if (running.hasFailed()) {
             replay = null;
-            pending.addAll(source.reset(cursor, position));
+            reset();
         } else {
             return false;
         }
@@ -123,7 +152,7 @@ final class ListenerCursor<E> {
 
     /** Reports that the listener has discarded a snapshot, so that the log cannot continue its position before the next one. */
     void losePosition() {
-        position = Version.ABSENT;
+        position = null;
     }
 
     /** Returns the number of unread items in the buffer, plus the number of changes that are still to be read from the log. */

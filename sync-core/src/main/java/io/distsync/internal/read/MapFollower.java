@@ -54,6 +54,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     private final ViewSize size;
     private final long startDeadlineNanos;
     private final Set<String> undecodableKeys = new HashSet<>(0);
+    private ListenerCursor.@Nullable Start<MapItem<V>> start; // until the first page
     private @Nullable Load<V> load;
     private Version position;
     private FeedState feedState = FeedState.RESYNCING;
@@ -85,7 +86,9 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
         this.size = new ViewSize(context);
         this.startDeadlineNanos = context.deadlineNanos();
         this.items = new Broadcast<>(context);
-        var cursor = new ListenerCursor<>(format.topic().name(), this, List.of(), after, items.cursor(), context);
+        this.start = hasSnapshots() && after.isAbsent() ? new ListenerCursor.Start<>() : null;
+        var cursor = new ListenerCursor<>(
+                format.topic().name(), this, List.of(), start == null ? after : null, start, items.cursor(), context);
         this.task = new MapListenerTask<>(format, scope, after, listener, cursor, firstLoad, context);
         this.callerAwaitsGap =
                 task.earlierEntries() != null && !MapListenerForm.of(listener).learnsOfGaps();
@@ -147,13 +150,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
         }
         Load<V> pending = load;
         if (pending == null || pending.isComplete()) {
-            pending = new Load<>(format, page.head());
-            load = pending;
-            position = page.head();
-            if (firstLoad.started() && !position.isAbsent()) {
-                items.publish(new MapItem.Reset<>(Version.ABSENT, position, ResetCause.LATE_START, true));
-            }
-            items.append(pending.snapshot(), Broadcast.SIGNAL_BYTES);
+            pending = startLoad(page.head());
         }
         pending.add(page, this::report);
         firstLoad.advance(page.entries().size());
@@ -165,6 +162,21 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
         } else {
             refuse(refusal);
         }
+    }
+
+    private Load<V> startLoad(Version head) {
+        Load<V> started = new Load<>(format, head);
+        load = started;
+        position = head;
+        List<MapItem<V>> first = firstLoad.started() && !head.isAbsent()
+                ? List.of(new MapItem.Reset<>(Version.ABSENT, head, ResetCause.LATE_START, true), started.snapshot())
+                : List.of(started.snapshot());
+        if (start != null) {
+            start.set(head, first);
+            start = null;
+        }
+        first.forEach(items::publish);
+        return started;
     }
 
     @Override
@@ -269,9 +281,9 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     // Called by the listener's task.
 
     @Override
-    public synchronized ListenerCursor.End<MapItem<V>> skip(SharedQueue<MapItem<V>>.Cursor cursor) {
+    public synchronized ListenerCursor.Mark<MapItem<V>> skip(SharedQueue<MapItem<V>>.Cursor cursor) {
         cursor.skip();
-        return new ListenerCursor.End<>(position, statusItems());
+        return new ListenerCursor.Mark<>(position, statusItems());
     }
 
     @Override
@@ -312,7 +324,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     }
 
     @Override
-    public Version positionAfter(MapItem<V> item, Version before) {
+    public @Nullable Version positionAfter(MapItem<V> item, @Nullable Version before) {
         if (item instanceof MapItem.Loaded) {
             releaseLoad();
         }

@@ -43,6 +43,8 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
     /** The reset whose first page has not arrived yet. */
     private MapItem.@Nullable Reset<T> pendingReset;
 
+    private ListenerCursor.@Nullable Start<MapItem<T>> start = new ListenerCursor.Start<>(); // until the first page
+
     private FeedState viewState = FeedState.RESYNCING;
 
     MapHub(Object lock, ReplicaState<T> state, TopicFormat<T> format, FirstLoad firstLoad, ServiceContext context) {
@@ -60,7 +62,7 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
     MapListenerTask<T> add(MapListener<T> listener) {
         synchronized (lock) {
             var cursor = new ListenerCursor<>(
-                    format.topic().name(), this, itemsUpToNow(), Version.ABSENT, commits.cursor(), context);
+                    format.topic().name(), this, itemsUpToNow(), null, start, commits.cursor(), context);
             var task = new MapListenerTask<>(
                     format, Scope.entries(), Version.ABSENT, listener, cursor, firstLoad, context);
             commits.add(task, cursor.inBuffer());
@@ -76,10 +78,10 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
     }
 
     @Override
-    public ListenerCursor.End<MapItem<T>> skip(SharedQueue<MapItem<T>>.Cursor cursor) {
+    public ListenerCursor.Mark<MapItem<T>> skip(SharedQueue<MapItem<T>>.Cursor cursor) {
         synchronized (lock) {
             cursor.skip();
-            return new ListenerCursor.End<>(state.feedPosition(), statusItems());
+            return new ListenerCursor.Mark<>(state.feedPosition(), statusItems());
         }
     }
 
@@ -99,7 +101,7 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
     }
 
     @Override
-    public Version positionAfter(MapItem<T> item, Version before) {
+    public @Nullable Version positionAfter(MapItem<T> item, @Nullable Version before) {
         return item.positionAfter(before);
     }
 
@@ -174,8 +176,13 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
 
     /** Publishes the snapshot of a load that has just begun. Listeners wait at it until the load is complete. */
     void publishSnapshot(Load<T> load) {
+        MapItem<T> snapshot = load.snapshot();
+        if (start != null) {
+            start.set(load.position(), pendingReset == null ? List.of(snapshot) : List.of(pendingReset, snapshot));
+            start = null;
+        }
         pendingReset = null;
-        commits.publish(load.snapshot());
+        commits.publish(snapshot);
     }
 
     void publishLoaded(int entries) {

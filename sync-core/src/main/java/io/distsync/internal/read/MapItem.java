@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface MapItem<V> {
 
     /** Returns the position of a listener after this item; see {@link ListenerCursor.Source#positionAfter}. */
-    default Version positionAfter(Version before) {
+    default @Nullable Version positionAfter(@Nullable Version before) {
         return before;
     }
 
@@ -88,8 +88,8 @@ sealed interface MapItem<V> {
         }
 
         @Override
-        public Version positionAfter(Version before) {
-            return contents.entries() == null && !contents.isPending() ? Version.ABSENT : head;
+        public @Nullable Version positionAfter(@Nullable Version before) {
+            return contents.entries() == null && !contents.isPending() ? null : head;
         }
     }
 
@@ -148,7 +148,7 @@ sealed interface MapItem<V> {
         }
 
         @Override
-        public Version positionAfter(Version before) {
+        public Version positionAfter(@Nullable Version before) {
             return end;
         }
     }
@@ -157,8 +157,8 @@ sealed interface MapItem<V> {
     record Reset<V>(Version from, Version to, ResetCause cause, boolean precedesSnapshot) implements MapItem<V> {
 
         @Override
-        public Version positionAfter(Version before) {
-            return precedesSnapshot ? Version.ABSENT : to;
+        public @Nullable Version positionAfter(@Nullable Version before) {
+            return precedesSnapshot ? null : to;
         }
     }
 

@@ -49,6 +49,7 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
     /** Holds {@link ViewValue} without a wrapper, to save an allocation, as well as Traced, Failure and Reset. */
     private final Broadcast<Object> states;
 
+    private ListenerCursor.@Nullable Start<Object> start = new ListenerCursor.Start<>(); // until the first page
     private @Nullable Throwable lastFailure;
     private long failures;
     private volatile boolean loaded;
@@ -68,9 +69,9 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
     /** Adds a task that reads the present state, if there is one, and then every change. */
     <S extends SerialTask> S addReader(Function<ListenerCursor<Object>, S> factory) {
         synchronized (lock) {
-            List<Object> first = state.delivered().present() ? List.of(state.delivered()) : List.of();
+            Version position = start == null ? state.feedPosition() : null;
             var cursor = new ListenerCursor<>(
-                    format.topic().name(), this, first, state.feedPosition(), states.cursor(), context);
+                    format.topic().name(), this, presentState(), position, start, states.cursor(), context);
             S task = factory.apply(cursor);
             states.add(task, cursor.inBuffer());
             task.wake();
@@ -106,10 +107,10 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
     }
 
     @Override
-    public ListenerCursor.End<Object> skip(SharedQueue<Object>.Cursor cursor) {
+    public ListenerCursor.Mark<Object> skip(SharedQueue<Object>.Cursor cursor) {
         synchronized (lock) {
             cursor.skip();
-            return new ListenerCursor.End<>(state.feedPosition(), List.of());
+            return new ListenerCursor.Mark<>(state.feedPosition(), List.of());
         }
     }
 
@@ -137,7 +138,7 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
     }
 
     @Override
-    public Version positionAfter(Object item, Version before) {
+    public Version positionAfter(Object item, @Nullable Version before) {
         Version version;
         if (item instanceof ViewValue<?> value) {
             version = value.version();
@@ -148,7 +149,11 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
         } else {
             return ((Reset<?>) item).position();
         }
-        return version.isNewerThan(before) ? version : before;
+        return before == null || version.isNewerThan(before) ? version : before;
+    }
+
+    private List<Object> presentState() {
+        return state.delivered().present() ? List.of(state.delivered()) : List.of();
     }
 
     private Object item(ViewValue<T> next, Change change) {
@@ -177,11 +182,13 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
 
     /** @param reset the reason why the listeners have missed changes, or {@code null} for an ordinary first load */
     void publishLoaded(@Nullable ResetCause reset) {
-        if (reset != null) {
-            states.publish(new Reset<>(state.feedPosition(), state.delivered(), reset));
-        } else if (state.delivered().present()) {
-            states.publish(state.delivered());
+        List<Object> items =
+                reset == null ? presentState() : List.of(new Reset<>(state.feedPosition(), state.delivered(), reset));
+        if (start != null) {
+            start.set(state.feedPosition(), items);
+            start = null;
         }
+        items.forEach(states::publish);
         loaded = true;
         states.publish();
     }
