@@ -18,6 +18,7 @@ public final class Journal {
     private final List<Change> surviving = new ArrayList<>();
     private final Set<Version> lost = new HashSet<>();
     private final List<Consumer<Change>> observers = new ArrayList<>();
+    private Version newest = Version.ABSENT;
 
     /** Passes each later change to the observer, which must not call the store. */
     public void observe(Consumer<Change> observer) {
@@ -27,6 +28,7 @@ public final class Journal {
     void append(Change change) {
         all.put(change.version(), change);
         surviving.add(change);
+        newest = change.version();
         observers.forEach(observer -> observer.accept(change));
     }
 
@@ -40,6 +42,11 @@ public final class Journal {
         return surviving.isEmpty()
                 ? Version.ABSENT
                 : surviving.get(surviving.size() - 1).version();
+    }
+
+    /** Returns the newest version that the topic has ever had, which may be lost. */
+    Version newest() {
+        return newest;
     }
 
     @Nullable

@@ -141,7 +141,7 @@ final class MapObserver extends Observer {
 
     private void onLoaded() {
         awaitsSnapshot = false;
-        headAtSnapshot = journal.head();
+        headAtSnapshot = journal.newest();
     }
 
     private void apply(MapChange<Value> change, boolean inferred) {

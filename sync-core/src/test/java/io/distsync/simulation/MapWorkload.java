@@ -95,11 +95,12 @@ final class MapWorkload extends TopicWorkload {
         return "k" + index;
     }
 
-    /** The subscriptions of a node share one feed. */
+    /** The subscriptions of a node share one feed. A load reads the log for itself if a burst exceeds the smallest budget. */
     @Override
     void checkReads(SimulatedNode node, Counts counts, int changes) {
+        int readers = world.sizes.budgetBytes() == Sizes.SMALLEST_BUDGET ? Math.max(1, counts.loads()) : 1;
         check(
-                counts.logChanges() <= changes,
+                counts.logChanges() <= readers * changes,
                 node,
                 "F32: the node reads more than %d changes require: %s",
                 changes,

@@ -36,13 +36,15 @@ public record Sizes(
     /** The sizes for a test of one situation: a nearby store, and the default buffer and pages. */
     public static final Sizes ORDINARY = new Sizes(3, 4, 0, 32 << 20, Limits.MAX_MUTATIONS, 0, 256, 0, 0, 0, 0, false);
 
+    static final int SMALLEST_BUDGET = 8 << 10;
+
     static Sizes draw(RandomGenerator random) {
         int entries = oneOf(random, 20, 200, 800);
         return new Sizes(
                 random.nextInt(2, 5),
                 oneOf(random, 2, 5, 20),
                 oneOf(random, 0, 0, 0, 8, 64, 1_024),
-                oneOf(random, 8 << 10, 256 << 10, 32 << 20),
+                oneOf(random, SMALLEST_BUDGET, 256 << 10, 32 << 20),
                 oneOf(random, Limits.MAX_MUTATIONS, Limits.MAX_MUTATIONS, 4_096),
                 entries,
                 Math.max(10, entries / oneOf(random, 1, 10, 20)),
