@@ -85,7 +85,7 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.value.Content java.lang.reflect.Field.getGenericType",
                         "io.distsync.internal.value.ContentRecorder java.lang.reflect.Field.getName",
                         "io.distsync.internal.value.ContentRecorder java.lang.reflect.Array.newInstance",
-                        "io.distsync.internal.read.MapListenerTask java.lang.Class.getMethod",
+                        "io.distsync.internal.read.MapListenerForm java.lang.Class.getMethod",
                         "io.distsync.internal.codec.BeanClasses$Serializers java.lang.Class.getDeclaredFields",
                         "io.distsync.internal.codec.BeanClasses$Serializers java.lang.reflect.Field.getModifiers",
                         "io.distsync.internal.codec.ClassLayout java.lang.Class.getRecordComponents",

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,7 +66,7 @@ class LargeMapRestartTest {
 
             String stored = LargeMapProcess.summary(read(servers));
             for (long node : nodes) {
-                polling().untilAsserted(() -> {
+                eventually().pollInterval(POLL_INTERVAL).untilAsserted(() -> {
                     assertThat(ask(node, "copy")).as("copy of the lambda").isEqualTo(stored);
                     assertThat(ask(node, "replica")).as("replica").isEqualTo(stored);
                 });
@@ -108,13 +107,15 @@ class LargeMapRestartTest {
     /** Starts a node and waits for its load. */
     private long start(Servers servers) {
         long node = processes.launch(LargeMapProcess.class, 512, servers.arguments(String.valueOf(ENTRIES)));
-        polling().untilAsserted(() -> assertThat(ask(node, "loaded")).isEqualTo("true"));
+        eventually()
+                .pollInterval(POLL_INTERVAL)
+                .untilAsserted(() -> assertThat(ask(node, "loaded")).isEqualTo("true"));
         return node;
     }
 
     private void awaitWrites(long node) {
         long earlier = count(node, "writes");
-        polling().until(() -> count(node, "writes") >= earlier + WRITES_BETWEEN_STEPS);
+        eventually().pollInterval(POLL_INTERVAL).until(() -> count(node, "writes") >= earlier + WRITES_BETWEEN_STEPS);
     }
 
     /** Returns the number of commits that the node has merged into its load. */
@@ -135,9 +136,5 @@ class LargeMapRestartTest {
         String numbered = question + "#" + questions.incrementAndGet();
         processes.write(node, numbered);
         return processes.await(node, numbered, BOUND).detail();
-    }
-
-    private static ConditionFactory polling() {
-        return eventually().pollInterval(POLL_INTERVAL);
     }
 }
