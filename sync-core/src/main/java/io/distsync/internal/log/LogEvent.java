@@ -130,7 +130,8 @@ public enum LogEvent implements DocumentedLogEvent {
     READINESS_LOADING(
             "sync.readiness.loading",
             Level.INFO,
-            "readiness waits for the first loads of listener methods and injected views, or has stopped waiting"),
+            "readiness waits for the first loads of listener methods and injected views"),
+    READINESS_LOADED("sync.readiness.loaded", Level.INFO, "a wait that sync.readiness.loading has reported is over"),
     READINESS_LOAD_STALLED(
             "sync.readiness.load_stalled",
             Level.WARN,

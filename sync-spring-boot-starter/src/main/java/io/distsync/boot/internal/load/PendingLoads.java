@@ -100,7 +100,7 @@ public final class PendingLoads {
     synchronized void poll(List<AwaitedLoad> awaited) {
         if (awaited.isEmpty()) {
             if (polls >= POLLS_BEFORE_REPORT) {
-                LogEvent.READINESS_LOADING.on(log).log("Readiness no longer waits for first loads");
+                LogEvent.READINESS_LOADED.on(log).log("Readiness no longer waits for first loads");
             }
             polls = 0;
             idlePolls = 0;
