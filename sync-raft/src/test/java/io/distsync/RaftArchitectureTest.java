@@ -32,6 +32,7 @@ class RaftArchitectureTest {
                     "io.distsync.backend.support",
                     "io.distsync.backup",
                     "io.distsync.internal.backend",
+                    "io.distsync.internal.backend.feed",
                     "io.distsync.internal.concurrent",
                     "io.distsync.error",
                     "io.distsync.internal.log",

@@ -222,12 +222,14 @@ public abstract class AbstractSyncBackend implements SyncBackend {
     }
 
     private Follower newFollower(String topic) {
+        MemoryBudget budget = MemoryBudget.of(this);
+        ChargedReplies replies = new ChargedReplies(budget);
         return new Follower(
                 topic,
-                selection -> readSnapshotPage(topic, selection),
-                (position, limit) -> readLogPage(topic, position, limit),
+                selection -> replies.ofEntries(readSnapshotPage(topic, selection)),
+                (position, limit) -> replies.ofLog(readLogPage(topic, position, limit)),
                 scheduler,
-                MemoryBudget.of(this),
+                budget,
                 Limits.MAX_PAGE);
     }
 

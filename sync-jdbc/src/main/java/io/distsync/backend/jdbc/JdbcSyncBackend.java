@@ -19,7 +19,6 @@ import io.distsync.backend.support.Follower;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -76,7 +75,6 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Migration migration;
     private final Monitor monitor;
     private final BackgroundReads backgroundReads;
-    private final ChargedReplies replies = new ChargedReplies(MemoryBudget.of(this));
 
     private JdbcSyncBackend(DataSource dataSource, JdbcSettings settings, Scheduler scheduler) {
         super(new BackendInfo("jdbc", true, settings.maxPayloadBytes(), null, Map.of()), scheduler);
@@ -298,12 +296,12 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         monitor.start();
         TopicFeed.Source source = new TopicFeed.Source(
                 () -> readForFollower(() -> read(topic, Selection.none())),
-                (after, limit) -> replies.ofLog(history(topic, after, limit)),
-                (after, limit) -> replies.ofLog(workers.submit(
+                (after, limit) -> history(topic, after, limit),
+                (after, limit) -> workers.submit(
                         "the read of the log of topic '" + topic + "'",
                         Workers.Effect.NONE,
                         (dialect, connection) ->
-                                dialect.historyWithPayloads(connection, settings.stored(topic), after, limit))));
+                                dialect.historyWithPayloads(connection, settings.stored(topic), after, limit)));
         return feeds.attach(settings.stored(topic), follower, source);
     }
 
@@ -315,20 +313,15 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     protected CompletionStage<Page> readSnapshotPage(String topic, Selection selection) {
         if (!(selection instanceof Selection.Range range)) {
-            return replies.ofEntries(super.readSnapshotPage(topic, selection));
+            return super.readSnapshotPage(topic, selection);
         }
         String stored = settings.stored(topic);
-        return replies.ofEntries(feeds.mayRead(stored)
+        return feeds.mayRead(stored)
                 .thenCompose(now -> readForFollower(() -> read(
                         stored,
                         (dialect, connection) -> dialect.readBounded(connection, stored, range),
                         (dialect, connection, locking) ->
-                                dialect.expireAndReadBounded(connection, stored, range, locking)))));
-    }
-
-    @Override
-    protected CompletionStage<History> readLogPage(String topic, Version after, int limit) {
-        return replies.ofLog(super.readLogPage(topic, after, limit));
+                                dialect.expireAndReadBounded(connection, stored, range, locking))));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.support.Follower;
-import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.HashMap;
@@ -252,15 +251,16 @@ final class TopicFeed {
 
     /** Delivers the commits that continue the position. Commits of this node may have moved it during the read. */
     private void deliverAll(List<Change> changes) {
-        for (List<Change> commit : Commits.split(changes)) {
-            if (position != null && commit.get(0).previousLink() == position.link()) {
-                deliver(commit);
+        for (int from = 0; from < changes.size(); from += changes.get(from).count()) {
+            if (position != null && changes.get(from).previousLink() == position.link()) {
+                deliver(changes.subList(
+                        from, Math.min(changes.size(), from + changes.get(from).count())));
             }
         }
     }
 
     private void deliver(List<Change> commit) {
-        position = Commits.end(commit);
+        position = commit.get(commit.size() - 1).version();
         beforeSkipping = null;
         follower.live(commit);
     }

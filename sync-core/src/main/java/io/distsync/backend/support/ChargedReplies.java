@@ -1,4 +1,4 @@
-package io.distsync.backend.jdbc;
+package io.distsync.backend.support;
 
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
 /**
- * Charges the replies for subscriptions to the budget of the node while their callbacks run. The pool limits the number of
- * these replies and the dialect limits their size, so a read never waits for the budget. Thread-safe.
+ * Charges the replies for subscriptions to the budget of the node while their callbacks run. The backend limits the number
+ * and the size of these replies, so a read never waits for the budget. Thread-safe.
  */
 final class ChargedReplies {
 
@@ -24,7 +24,7 @@ final class ChargedReplies {
         return charge(
                 read,
                 page -> page.entries().stream()
-                        .mapToLong(entry -> entry.payload().knownSize())
+                        .mapToLong(entry -> Math.max(0, entry.payload().knownSize()))
                         .sum());
     }
 
@@ -36,7 +36,7 @@ final class ChargedReplies {
         CompletableFuture<R> result = new CompletableFuture<>();
         read.whenComplete((reply, failure) -> {
             if (failure != null) {
-                result.completeExceptionally(Lanes.cause(failure));
+                result.completeExceptionally(failure);
                 return;
             }
             long bytes = size.applyAsLong(reply);
