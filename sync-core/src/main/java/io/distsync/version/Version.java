@@ -1,5 +1,9 @@
 package io.distsync.version;
 
+import io.distsync.internal.message.Text;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * Identifies one change in the history of a topic, and the entry that the change wrote.
  *
@@ -20,11 +24,40 @@ public record Version(long epoch, long revision, long link) implements Comparabl
     /** The version of an absent entry. It is lower than every version that a store assigns. */
     public static final Version ABSENT = new Version(0, 0, 0);
 
+    /** An entity tag has quotes, and a proxy that compresses a response marks the tag as weak. */
+    private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"(.*)\"");
+
+    private static final Pattern TEXT = Pattern.compile("([0-9]{1,19})-([0-9]{1,19})@([0-9a-f]{1,16})");
+
     public Version {
         if (epoch < 0 || revision < 0) {
             throw new IllegalArgumentException(
                     "epoch and revision must not be negative: epoch=" + epoch + ", revision=" + revision);
         }
+    }
+
+    /**
+     * Parses the result of {@link #toString()}, which may be quoted as in an {@code ETag} or {@code If-Match} header. Spring uses this
+     * method to bind a header, a request parameter or a path variable.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     * @since 0.4.0
+     */
+    public static Version of(String text) {
+        Matcher tag = ENTITY_TAG.matcher(text);
+        String bare = tag.matches() ? tag.group(1) : text;
+        if (bare.equals("absent")) {
+            return ABSENT;
+        }
+        Matcher parts = TEXT.matcher(bare);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("'" + Text.quote(text)
+                    + "' is not a version, which has the form epoch-revision@link or is 'absent'");
+        }
+        return new Version(
+                Long.parseLong(parts.group(1)),
+                Long.parseLong(parts.group(2)),
+                Long.parseUnsignedLong(parts.group(3), 16));
     }
 
     /** Returns whether this is {@link #ABSENT}. */
@@ -43,7 +76,7 @@ public record Version(long epoch, long revision, long link) implements Comparabl
         return byEpoch != 0 ? byEpoch : Long.compare(revision, other.revision);
     }
 
-    /** Returns {@code epoch-revision@link} or {@code absent}. The format is for display, not for parsing. */
+    /** Returns {@code epoch-revision@link} or {@code absent}, which {@link #of} parses. Unlike the link as a number, this text survives JavaScript. */
     @Override
     public String toString() {
         return isAbsent() ? "absent" : epoch + "-" + revision + "@" + Long.toHexString(link);

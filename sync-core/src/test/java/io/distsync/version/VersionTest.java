@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VersionTest {
 
@@ -46,6 +49,41 @@ class VersionTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("-2");
         assertThat(new Version(0, 1, -3).link()).isEqualTo(-3);
+    }
+
+    @Test
+    void theTextFormRestoresAllThreeParts() {
+        Random random = new Random(1);
+        for (int i = 0; i < 1_000; i++) {
+            Version version =
+                    new Version(random.nextLong() >>> 1, random.nextLong() >>> (1 + i % 63), random.nextLong() >> i);
+            assertThat(Version.of(version.toString())).isEqualTo(version);
+        }
+        assertThat(Version.of("absent")).isEqualTo(Version.ABSENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"17-4@ff\"", "W/\"17-4@ff\""})
+    void anEntityTagIsAVersion(String tag) {
+        assertThat(Version.of(tag)).isEqualTo(new Version(17, 4, 255));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "*",
+                "17-4",
+                "17-4@",
+                "-17-4@ff",
+                "17-4@ff\n",
+                "\"17-4@ff",
+                "\"1-1@a\", \"1-2@b\"",
+                "9999999999999999999-4@ff",
+                "1-1@10000000000000000"
+            })
+    void anyOtherTextIsRejected(String text) {
+        assertThatThrownBy(() -> Version.of(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
