@@ -89,7 +89,9 @@ enum MapperSettings {
                         builder.isEnabled(SerializationFeature.WRAP_ROOT_VALUE))
                 .removeAllModules()
                 .addModule(module)
-                .addModules(List.copyOf(mapper.registeredModules()))
+                .addModules(mapper.registeredModules().stream()
+                        .filter(each -> !(each instanceof VersionTextModule))
+                        .toList())
                 .annotationIntrospector(new ReportingUnknown(builder.annotationIntrospector()));
     }
 

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure;
 
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
+import io.distsync.internal.codec.VersionTextModule;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -13,6 +14,12 @@ import tools.jackson.databind.json.JsonMapper;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JsonMapper.class)
 class JacksonCodecConfiguration {
+
+    /** Lets a version survive JavaScript in the application's own JSON. */
+    @Bean
+    static VersionTextModule syncVersionTextModule() {
+        return new VersionTextModule();
+    }
 
     @Bean
     @ConditionalOnMissingBean(Codec.class)
