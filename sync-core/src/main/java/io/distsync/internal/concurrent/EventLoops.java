@@ -23,9 +23,14 @@ public final class EventLoops {
 
     private EventLoops() {}
 
+    /** Returns whether the thread belongs to Netty or to a non-blocking scheduler of Reactor. */
+    public static boolean isNonBlocking(Thread thread) {
+        return NON_BLOCKING.get(thread.getClass());
+    }
+
     /** Returns whether the thread belongs to Netty, to a non-blocking scheduler of Reactor, or delivers the store's replies. */
     public static boolean includes(Thread thread) {
-        return NON_BLOCKING.get(thread.getClass())
+        return isNonBlocking(thread)
                 || LIBRARY_THREADS.matcher(thread.getName()).matches();
     }
 }

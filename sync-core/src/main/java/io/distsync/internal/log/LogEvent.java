@@ -31,6 +31,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.view.not_loaded",
             Level.WARN,
             "a read could not wait for the first load of its view; the line gives the reason"),
+    WRITE_BLOCKS_EVENT_LOOP(
+            "sync.write.blocks_event_loop",
+            Level.WARN,
+            "a blocking write has run on a thread of Netty or Reactor; logged once"),
     VIEW_REFUSED(
             "sync.view.refused", Level.ERROR, "a map is too large for the heap, so its view or subscription has ended"),
     LISTENER_STARTS_LATE(

@@ -57,6 +57,7 @@ final class UpdatePipeline<T> {
 
     /** Submits the operation and waits for the outcome. */
     <R> R run(WriteOperation<T, R> operation) {
+        BlockingWrites.check(operation);
         operation.markBlocking();
         submit(operation);
         spin(operation);
