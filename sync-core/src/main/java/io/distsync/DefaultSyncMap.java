@@ -91,6 +91,17 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     }
 
     @Override
+    public Optional<Versioned<V>> compute(String key, UnaryOperator<Optional<V>> function, LeaseOptions lease) {
+        return calls().compute(Limits.checkKey(key), function, lease.choice());
+    }
+
+    @Override
+    public CompletableFuture<Optional<Versioned<V>>> computeAsync(
+            String key, UnaryOperator<Optional<V>> function, LeaseOptions lease) {
+        return calls().computeAsync(Limits.checkKey(key), function, lease.choice());
+    }
+
+    @Override
     public Versioned<V> put(String key, V value) {
         return calls().put(Limits.checkKey(key), value, LeaseChoice.NONE);
     }

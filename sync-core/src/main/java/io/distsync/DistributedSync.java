@@ -2,11 +2,13 @@ package io.distsync;
 
 import io.distsync.backend.Subscription;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
- * A handle on a live local view of a topic's state, or of one entry of a map. {@link #status()} reports whether the view is current. All
+ * A handle on a topic's state, or on one entry of a map. It reads from a live local view, and writes to the store. {@link #status()} reports whether the view is current. All
  * handles of a topic in one service share one view. Handles are thread-safe.
  */
 public interface DistributedSync<T> extends AutoCloseable {
@@ -26,6 +28,45 @@ public interface DistributedSync<T> extends AutoCloseable {
 
     /** Returns the last known state with its version, and waits as {@link #get} does. */
     Versioned<T> versioned();
+
+    /**
+     * Replaces the state or the entry with the result of a function, as {@link SyncService#optimisticUpdate(Topic, UnaryOperator)} does.
+     * The function receives the stored value, even if this view lags.
+     *
+     * @throws io.distsync.error.ServiceClosedException if this handle is closed
+     * @since 0.4.0
+     */
+    default Versioned<T> update(UnaryOperator<T> update) {
+        throw notImplemented("update");
+    }
+
+    /**
+     * The asynchronous form of {@link #update}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {
+        throw notImplemented("updateAsync");
+    }
+
+    /**
+     * Overwrites the state or the entry unconditionally, and removes its lease.
+     *
+     * @throws io.distsync.error.ServiceClosedException if this handle is closed
+     * @since 0.4.0
+     */
+    default Versioned<T> put(T value) {
+        throw notImplemented("put");
+    }
+
+    /**
+     * The asynchronous form of {@link #put}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Versioned<T>> putAsync(T value) {
+        throw notImplemented("putAsync");
+    }
 
     /** Returns whether the view is current. */
     FeedStatus status();
@@ -64,4 +105,9 @@ public interface DistributedSync<T> extends AutoCloseable {
     /** Closes this handle with its listeners and publishers. Closing the last handle releases the view. */
     @Override
     void close();
+
+    /** The default methods let an application's own implementation from an earlier release compile. */
+    private UnsupportedOperationException notImplemented(String method) {
+        return new UnsupportedOperationException(getClass().getName() + " does not implement " + method);
+    }
 }

@@ -4,6 +4,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A live local copy of a map that serves reads without I/O. It is thread-safe.
@@ -23,6 +24,24 @@ public interface MapReplica<V> extends AutoCloseable {
      * {@link #onChange} to observe the entries exactly as each commit left them.
      */
     Map<String, Versioned<V>> entries();
+
+    /**
+     * Returns the number of {@link #entries()} without copying them.
+     *
+     * @since 0.4.0
+     */
+    default int size() {
+        return entries().size();
+    }
+
+    /**
+     * Returns a copy of the keys of {@link #entries()} in ascending order, without copying a value.
+     *
+     * @since 0.4.0
+     */
+    default Set<String> keys() {
+        return entries().keySet();
+    }
 
     /** Returns the version of the last change that the feed has delivered. */
     Version version();

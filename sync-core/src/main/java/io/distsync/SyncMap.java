@@ -7,6 +7,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,6 +48,89 @@ public interface SyncMap<V> extends AutoCloseable {
 
     /** The asynchronous form of {@link #update(String, UnaryOperator, LeaseOptions)}. */
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease);
+
+    /**
+     * Atomically creates, changes, removes or leaves the entry, as an {@link #update(String, UnaryOperator) update} that sees absence.
+     * The function receives the stored value, or an empty {@code Optional} even if the topic has an initial value. An empty
+     * result removes the entry. An entry that stays keeps its lease.
+     *
+     * <pre>{@code
+     * rooms.compute(id, room -> room.map(present -> present.without(user)).filter(Room::hasMembers));
+     * }</pre>
+     *
+     * @return the entry after the call, or empty if it is absent
+     * @since 0.4.0
+     */
+    default Optional<Versioned<V>> compute(String key, UnaryOperator<Optional<V>> function) {
+        return compute(key, function, LeaseOptions.keep());
+    }
+
+    /**
+     * The asynchronous form of {@link #compute(String, UnaryOperator)}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Optional<Versioned<V>>> computeAsync(String key, UnaryOperator<Optional<V>> function) {
+        return computeAsync(key, function, LeaseOptions.keep());
+    }
+
+    /**
+     * Computes the entry, and applies the lease options unless it ends absent. If they change the lease, the entry is written even
+     * if its content is unchanged.
+     *
+     * @since 0.4.0
+     */
+    default Optional<Versioned<V>> compute(String key, UnaryOperator<Optional<V>> function, LeaseOptions lease) {
+        throw notImplemented("compute");
+    }
+
+    /**
+     * The asynchronous form of {@link #compute(String, UnaryOperator, LeaseOptions)}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Optional<Versioned<V>>> computeAsync(
+            String key, UnaryOperator<Optional<V>> function, LeaseOptions lease) {
+        throw notImplemented("computeAsync");
+    }
+
+    /**
+     * {@linkplain #update(String, UnaryOperator) Updates} the entry if it exists. An absent or expired entry stays absent.
+     *
+     * @return the entry after the call, or empty if it is absent
+     * @since 0.4.0
+     */
+    default Optional<Versioned<V>> updateIfPresent(String key, UnaryOperator<V> update) {
+        return compute(key, ifPresent(update));
+    }
+
+    /**
+     * The asynchronous form of {@link #updateIfPresent(String, UnaryOperator)}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Optional<Versioned<V>>> updateIfPresentAsync(String key, UnaryOperator<V> update) {
+        return computeAsync(key, ifPresent(update));
+    }
+
+    /**
+     * Updates the entry if it exists, and applies the lease options to it, for example to extend a session.
+     *
+     * @since 0.4.0
+     */
+    default Optional<Versioned<V>> updateIfPresent(String key, UnaryOperator<V> update, LeaseOptions lease) {
+        return compute(key, ifPresent(update), lease);
+    }
+
+    /**
+     * The asynchronous form of {@link #updateIfPresent(String, UnaryOperator, LeaseOptions)}.
+     *
+     * @since 0.4.0
+     */
+    default CompletableFuture<Optional<Versioned<V>>> updateIfPresentAsync(
+            String key, UnaryOperator<V> update, LeaseOptions lease) {
+        return computeAsync(key, ifPresent(update), lease);
+    }
 
     /** Writes the entry unconditionally, without a lease. */
     Versioned<V> put(String key, V value);
@@ -218,6 +302,13 @@ public interface SyncMap<V> extends AutoCloseable {
     /** Closes this map's handles, replicas and subscriptions. The stored entries remain. */
     @Override
     void close();
+
+    /** {@code Optional.map} would turn a result of null into a removal. */
+    private static <V> UnaryOperator<Optional<V>> ifPresent(UnaryOperator<V> update) {
+        Objects.requireNonNull(update, "update");
+        return stored -> stored.map(value -> Objects.requireNonNull(
+                update.apply(value), "the update function returned null; use compute to remove the entry"));
+    }
 
     /** The default methods let an application's own implementation from an earlier release compile. */
     private UnsupportedOperationException notImplemented(String method) {

@@ -324,6 +324,15 @@ public final class SyncService implements AutoCloseable {
         return new DefaultSyncMap<>(runtime(topic));
     }
 
+    /**
+     * Returns the topic of an {@linkplain SyncTopic annotated} type as a map of entries.
+     *
+     * @since 0.4.0
+     */
+    public <V> SyncMap<V> map(Class<V> type) {
+        return new DefaultSyncMap<>(runtime(type));
+    }
+
     /** Returns the current status, without blocking any read or write. */
     public SyncStatus status() {
         List<SyncStatus.TopicStatus> topics = runtimes.all().stream()

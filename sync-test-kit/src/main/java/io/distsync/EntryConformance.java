@@ -3,10 +3,12 @@ package io.distsync;
 import static io.distsync.Nodes.join;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
@@ -14,6 +16,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -164,6 +167,46 @@ abstract class EntryConformance {
         eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(ONE, TWO, Counter.ZERO));
         map.close();
         assertThat(handle.status().isCurrent()).isFalse();
+    }
+
+    @Test
+    @DisplayName("S10: a handle writes its state or its entry, and an update keeps the lease")
+    void handleWrites() {
+        SyncService node = nodes().open();
+        SyncMap<Counter> map = node.map(nodes().counters());
+        DistributedSync<Counter> state = node.sync(map.topic());
+        DistributedSync<Counter> entry = map.sync("key");
+        map.put("key", ONE, LeaseOptions.lease("id", HOUR));
+
+        assertThat(state.update(counter -> counter.plus(1))).isEqualTo(state.versioned());
+        assertThat(join(entry.updateAsync(counter -> counter.plus(1)))).isEqualTo(entry.versioned());
+        assertThat(leaseOf(map, "key")).isEqualTo("id");
+        assertThat(List.of(state.get(), entry.get())).containsExactly(ONE, TWO);
+        assertThat(entry.put(ONE)).isEqualTo(map.get("key").orElseThrow());
+        assertThat(leaseOf(map, "key")).isNull();
+        assertThat(join(state.putAsync(TWO))).isEqualTo(map.get("").orElseThrow());
+
+        entry.close();
+        assertThatExceptionOfType(ServiceClosedException.class).isThrownBy(() -> entry.put(TWO));
+    }
+
+    @Test
+    @DisplayName("F24: the size and the keys of a replica are those of its entries, also ahead of the feed")
+    void replicaCountsItsEntries() {
+        Topic<Counter> topic = nodes().counters();
+        nodes().rival(topic, "stored", ONE);
+        SyncMap<Counter> map = nodes().open().map(topic);
+        MapReplica<Counter> replica = map.replica();
+        assertThat(replica.size()).isOne();
+        Random random = new Random(1);
+
+        for (int i = 0; i < 60; i++) {
+            String key = "k".repeat(random.nextInt(4));
+            var unused = random.nextBoolean() ? map.put(key, ONE) : map.remove(key);
+            assertThat(replica.keys())
+                    .containsExactlyElementsOf(replica.entries().keySet());
+            assertThat(replica.size()).isEqualTo(replica.entries().size());
+        }
     }
 
     @Test

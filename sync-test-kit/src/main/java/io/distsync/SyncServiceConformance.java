@@ -210,6 +210,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Updates that see absence")
+    class Computing extends ComputeConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Single entries")
     class Entries extends EntryConformance {
         @Override

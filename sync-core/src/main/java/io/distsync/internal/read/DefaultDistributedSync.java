@@ -9,6 +9,8 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.LeaseChoice;
+import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -21,13 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
 final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder, FirstLoad.Holder {
 
+    private final String key;
     private final TopicFormat<T> format;
     private final Replica<T> replica;
+    private final EntryWrites<T> writes;
     private final ViewContents<T> contents;
     private final FirstLoad firstLoad;
     private final ServiceContext context;
@@ -40,9 +45,16 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private volatile @Nullable Version versionBeforeLoad;
 
     DefaultDistributedSync(
-            TopicFormat<T> format, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
+            String key,
+            TopicFormat<T> format,
+            Replica<T> replica,
+            EntryWrites<T> writes,
+            ServiceContext context,
+            Consumer<AutoCloseable> onClose) {
+        this.key = key;
         this.format = format;
         this.replica = replica;
+        this.writes = writes;
         this.contents = replica.contents();
         this.firstLoad = replica.firstLoad();
         this.context = context;
@@ -76,6 +88,30 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
             versionBeforeLoad = null;
             reported.compareAndSet(before, Objects.requireNonNullElse(replica.loadedVersion(), before));
         }
+    }
+
+    @Override
+    public Versioned<T> update(UnaryOperator<T> update) {
+        requireOpen();
+        return writes.update(key, update, LeaseChoice.KEEP);
+    }
+
+    @Override
+    public CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {
+        requireOpen();
+        return writes.updateAsync(key, update, LeaseChoice.KEEP);
+    }
+
+    @Override
+    public Versioned<T> put(T value) {
+        requireOpen();
+        return writes.put(key, value, LeaseChoice.NONE);
+    }
+
+    @Override
+    public CompletableFuture<Versioned<T>> putAsync(T value) {
+        requireOpen();
+        return writes.putAsync(key, value, LeaseChoice.NONE);
     }
 
     @Override

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,21 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
     public Map<String, Versioned<V>> entries() {
         replica.firstLoad().await();
         Map<String, Versioned<V>> entries = new TreeMap<>();
-        replica.entries().forEach((key, value) -> entries.put(key, value.read()));
+        replica.read(ViewContents::copy).forEach((key, value) -> entries.put(key, value.read()));
         return entries;
+    }
+
+    @Override
+    public int size() {
+        replica.firstLoad().await();
+        return replica.read(ViewContents::count);
+    }
+
+    @Override
+    public Set<String> keys() {
+        replica.firstLoad().await();
+        List<String> keys = replica.read(ViewContents::keys);
+        return new TreeSet<>(keys);
     }
 
     @Override
@@ -91,7 +106,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
         return task;
     }
 
-    EarlierEntries.Keys keys() {
+    EarlierEntries.Keys keysOfFeed() {
         return replica.keys();
     }
 

@@ -19,11 +19,11 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,8 +176,9 @@ final class Replica<T> implements MergingListener, LocalView {
         return contents.entry(entryKey);
     }
 
-    synchronized Map<String, ViewValue<T>> entries() {
-        return contents.copy();
+    /** Reads the contents between two commits. */
+    synchronized <R> R read(Function<ViewContents<T>, R> reader) {
+        return reader.apply(contents);
     }
 
     synchronized Version position() {

@@ -7,6 +7,7 @@ import io.distsync.SyncStatus;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
@@ -57,14 +58,16 @@ public final class TopicViews<T> {
 
     private final TopicFormat<T> format;
     private final ServiceContext context;
+    private final EntryWrites<T> writes;
     private final Owner owner;
     private final LazySet<AutoCloseable> openHandles = new LazySet<>();
     private final Replicas<T> replicas = new Replicas<>();
 
     /** Creates the views of a topic, without subscribing to it. */
-    public TopicViews(TopicFormat<T> format, ServiceContext context, Owner owner) {
+    public TopicViews(TopicFormat<T> format, ServiceContext context, EntryWrites<T> writes, Owner owner) {
         this.format = format;
         this.context = context;
+        this.writes = writes;
         this.owner = owner;
     }
 
@@ -102,7 +105,7 @@ public final class TopicViews<T> {
 
     private DefaultDistributedSync<T> openSync(String key, @Nullable Set<AutoCloseable> group) {
         Replica<T> view = acquire(key);
-        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(format, view, context, closed -> {
+        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(key, format, view, writes, context, closed -> {
             untrack(closed, group);
             release(key, view);
         });
@@ -181,7 +184,7 @@ public final class TopicViews<T> {
     private Subscription loadKeys(EarlierEntries earlier, MapFollower<T> follower, Set<AutoCloseable> group) {
         DefaultMapReplica<T> handle = openReplica(group);
         var unused = handle.whenLoaded().whenComplete((loaded, failure) -> {
-            earlier.provide(failure == null ? handle.keys() : EarlierEntries.Keys.UNKNOWN);
+            earlier.provide(failure == null ? handle.keysOfFeed() : EarlierEntries.Keys.UNKNOWN);
             handle.close();
         });
         return () -> {

@@ -2,12 +2,15 @@ package io.distsync.internal.read;
 
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +107,27 @@ final class ViewContents<T> {
             }
         });
         return copy;
+    }
+
+    /** Returns the keys of {@link #copy()}. */
+    List<String> keys() {
+        List<String> keys = new ArrayList<>(single.present() ? List.of("") : List.of());
+        entries.forEach((key, value) -> {
+            if (value.present()) {
+                keys.add(key);
+            }
+        });
+        return keys;
+    }
+
+    /** Returns the size of {@link #copy()}. Only a key with an own write or an undecodable value can have a tombstone. */
+    int count() {
+        long tombstones = Stream.concat(feedValues.keySet().stream(), undecodable.keySet().stream())
+                .distinct()
+                .map(entries::get)
+                .filter(value -> value != null && !value.present())
+                .count();
+        return entries.size() - (int) tombstones + (single.present() ? 1 : 0);
     }
 
     /** Returns the keys whose newest value cannot be decoded. */

@@ -38,7 +38,7 @@ public final class TopicRuntime<T> implements TopicViews.Owner {
                 new TopicFormat<>(topic, givenName, initial, context.formats().format(topic.type()), context.limits());
         this.context = context;
         this.calls = new TopicCalls<>(format, context, this);
-        this.views = new TopicViews<>(format, context, this);
+        this.views = new TopicViews<>(format, context, calls, this);
     }
 
     /** Returns a runtime of the same topic that shares no state with this one, and sends its calls to a transaction. */

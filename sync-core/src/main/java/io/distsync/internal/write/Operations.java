@@ -9,10 +9,11 @@ import io.distsync.error.SyncException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.version.Version;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The four kinds of {@link BatchableOperation}. */
+/** The kinds of {@link BatchableOperation}. */
 final class Operations {
 
     private Operations() {}
@@ -50,54 +51,117 @@ final class Operations {
         }
     }
 
-    /** Replaces a value with the result of a function. */
-    static final class Update<T> extends BatchableOperation<T, Versioned<T>> {
+    /** A write whose value depends on the stored entry. */
+    private abstract static class FunctionWrite<T, R> extends BatchableOperation<T, R> {
 
-        private final FunctionCaller caller;
-        private final UnaryOperator<T> function;
         private final LeaseChoice lease;
         private @Nullable T value;
 
-        Update(TopicClient<T> client, FunctionCaller caller, String key, UnaryOperator<T> function, LeaseChoice lease) {
+        FunctionWrite(TopicClient<T> client, String key, LeaseChoice lease) {
             super(client, key);
-            this.caller = caller;
-            this.function = Objects.requireNonNull(function, "update");
             this.lease = lease;
         }
 
+        /** Runs the function on the stored payload, if any. Returns {@code null} if the entry is to be absent. */
+        abstract @Nullable UpdateRun<T> run(@Nullable Payload stored);
+
         @Override
-        String spanName() {
+        final String spanName() {
             return "update";
         }
 
         @Override
-        String requiredKey() {
+        final String requiredKey() {
             return key();
         }
 
         @Override
-        @Nullable
-        Throwable apply(Draft<T> draft, DraftEntry entry) {
+        final @Nullable Throwable apply(Draft<T> draft, DraftEntry entry) {
             draft.check(entry);
-            LeaseRule rule = lease.ruleFor(entry.payload());
-            Payload payload;
+            Payload stored = entry.payload();
+            LeaseRule rule = lease.ruleFor(stored);
+            Payload payload = null;
             try {
-                UpdateRun<T> run =
-                        UpdateRun.of(format(), key(), entry.payload(), before -> caller.call(function, before));
-                payload = entry.isLeaseChangedBy(rule) ? run.payload(format(), entry.payload()) : run.changed();
-                value = run.result();
+                UpdateRun<T> run = run(stored);
+                value = run == null ? null : run.result();
+                if (run != null) {
+                    payload = entry.isLeaseChangedBy(rule) ? run.payload(format(), stored) : run.changed();
+                }
             } catch (Throwable e) {
                 return e;
             }
             if (payload != null) {
                 draft.put(entry, payload, rule);
+            } else if (value == null && stored != null) {
+                draft.delete(entry);
             }
             return null;
         }
 
+        /** Returns the result of the last run, or {@code null} if it has left the entry absent. */
+        final @Nullable Versioned<T> outcome(Committed committed) {
+            return value == null ? null : versioned(storedValue(value), committed);
+        }
+    }
+
+    /** Replaces a value with the result of a function. */
+    static final class Update<T> extends FunctionWrite<T, Versioned<T>> {
+
+        private final FunctionCaller caller;
+        private final UnaryOperator<T> function;
+
+        Update(TopicClient<T> client, FunctionCaller caller, String key, UnaryOperator<T> function, LeaseChoice lease) {
+            super(client, key, lease);
+            this.caller = caller;
+            this.function = Objects.requireNonNull(function, "update");
+        }
+
+        @Override
+        UpdateRun<T> run(@Nullable Payload stored) {
+            return UpdateRun.of(format(), key(), stored, before -> caller.call(function, before));
+        }
+
         @Override
         void onCommitted(Committed committed) {
-            succeed(versioned(storedValue(Objects.requireNonNull(value)), committed));
+            succeed(Objects.requireNonNull(outcome(committed)));
+        }
+    }
+
+    /** Creates, changes, removes or leaves an entry, as a function decides. */
+    static final class Compute<T> extends FunctionWrite<T, Optional<Versioned<T>>> {
+
+        private final FunctionCaller caller;
+        private final UnaryOperator<Optional<T>> function;
+
+        Compute(
+                TopicClient<T> client,
+                FunctionCaller caller,
+                String key,
+                UnaryOperator<Optional<T>> function,
+                LeaseChoice lease) {
+            super(client, key, lease);
+            this.caller = caller;
+            this.function = Objects.requireNonNull(function, "function");
+        }
+
+        @Override
+        @Nullable
+        UpdateRun<T> run(@Nullable Payload stored) {
+            if (stored == null) {
+                return caller.call(function, Optional.empty())
+                        .map(created -> new UpdateRun<>(created, format().payload(created, null)))
+                        .orElse(null);
+            }
+            return UpdateRun.orRemoval(
+                    format(),
+                    key(),
+                    stored,
+                    before -> caller.call(function, Optional.of(before)).orElse(null));
+        }
+
+        @Override
+        void onCommitted(Committed committed) {
+            succeed(Optional.ofNullable(outcome(committed)));
         }
     }
 

@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Turns;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the topic's values
  */
-public final class TopicCalls<T> {
+public final class TopicCalls<T> implements EntryWrites<T> {
 
     private final TopicClient<T> client;
     private final CommitPlanner<T> planner;
@@ -59,22 +60,33 @@ public final class TopicCalls<T> {
 
     // --- writes that share a commit ---------------------------------------------------------------------------------
 
-    /** Replaces the value with the result of the function. */
+    @Override
     public Versioned<T> update(String key, UnaryOperator<T> function, LeaseChoice lease) {
         return pipeline.run(new Operations.Update<>(client, functions, key, function, lease));
     }
 
-    /** Starts an {@link #update}. */
+    @Override
     public CompletableFuture<Versioned<T>> updateAsync(String key, UnaryOperator<T> function, LeaseChoice lease) {
         return pipeline.start(new Operations.Update<>(client, functions, key, function, lease), null);
     }
 
-    /** Overwrites the value unconditionally. */
+    /** Creates, changes, removes or leaves the entry, as the function decides. */
+    public Optional<Versioned<T>> compute(String key, UnaryOperator<Optional<T>> function, LeaseChoice lease) {
+        return pipeline.run(new Operations.Compute<>(client, functions, key, function, lease));
+    }
+
+    /** Starts a {@link #compute}. */
+    public CompletableFuture<Optional<Versioned<T>>> computeAsync(
+            String key, UnaryOperator<Optional<T>> function, LeaseChoice lease) {
+        return pipeline.start(new Operations.Compute<>(client, functions, key, function, lease), null);
+    }
+
+    @Override
     public Versioned<T> put(String key, T value, LeaseChoice lease) {
         return pipeline.run(new Operations.Send<>(client, key, value, lease));
     }
 
-    /** Starts a {@link #put}. */
+    @Override
     public CompletableFuture<Versioned<T>> putAsync(String key, T value, LeaseChoice lease) {
         return pipeline.start(new Operations.Send<>(client, key, value, lease), null);
     }

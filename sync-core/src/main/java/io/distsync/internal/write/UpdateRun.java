@@ -5,6 +5,8 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Mutability;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,12 @@ record UpdateRun<T>(T result, @Nullable Payload changed) {
 
     /** Applies the function to the stored value, or to the initial value if the payload is {@code null}. */
     static <T> UpdateRun<T> of(TopicFormat<T> format, String key, @Nullable Payload stored, UnaryOperator<T> function) {
+        return Objects.requireNonNull(orRemoval(format, key, stored, function));
+    }
+
+    /** Applies a function as {@link #of} does, and returns {@code null} if the function does. */
+    static <T> @Nullable UpdateRun<T> orRemoval(
+            TopicFormat<T> format, String key, @Nullable Payload stored, Function<T, ? extends @Nullable T> function) {
         T before = format.startingValue(key, stored);
         if (!Mutability.isImmutable(before)) {
             return onMutable(format, before, stored, function);
@@ -35,14 +43,19 @@ record UpdateRun<T>(T result, @Nullable Payload changed) {
             return onMutable(format, decoded, stored, function);
         }
 
-        return new UpdateRun<>(after, Content.isSame(before, after) ? null : payloadIfChanged(format, after, stored));
+        return after == null
+                ? null
+                : new UpdateRun<>(
+                        after, Content.isSame(before, after) ? null : payloadIfChanged(format, after, stored));
     }
 
-    private static <T> UpdateRun<T> onMutable(
-            TopicFormat<T> format, T before, @Nullable Payload stored, UnaryOperator<T> function) {
+    private static <T> @Nullable UpdateRun<T> onMutable(
+            TopicFormat<T> format, T before, @Nullable Payload stored, Function<T, ? extends @Nullable T> function) {
         Content original = Content.of(before);
         T after = function.apply(before);
-        return new UpdateRun<>(after, original.matches(after) ? null : payloadIfChanged(format, after, stored));
+        return after == null
+                ? null
+                : new UpdateRun<>(after, original.matches(after) ? null : payloadIfChanged(format, after, stored));
     }
 
     /** Different objects have the same bytes if they differ only in what the codec omits or converts. */

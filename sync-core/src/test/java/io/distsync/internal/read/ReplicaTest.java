@@ -89,7 +89,7 @@ class ReplicaTest {
         assertThat(replica.current().read().value()).isEqualTo(Counter.of(2));
         assertThat(replica.status().isCurrent()).as("an entry is missing").isFalse();
         replica.onChanges(List.of(change("a", 302, counter(2))));
-        assertThat(replica.entries().values())
+        assertThat(replica.contents().copy().values())
                 .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
         assertThat(replica.status().isCurrent()).isTrue();
@@ -103,7 +103,7 @@ class ReplicaTest {
 
         replica.acknowledged(List.of(change("", 301, counter(2))));
         replica.acknowledged(List.of(change("a", 302, counter(2))));
-        assertThat(replica.entries().values())
+        assertThat(replica.contents().copy().values())
                 .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
     }
@@ -264,7 +264,8 @@ class ReplicaTest {
 
     private Map<String, Long> revisions() {
         Map<String, Long> revisions = new HashMap<>();
-        replica.entries()
+        replica.contents()
+                .copy()
                 .forEach((key, value) -> revisions.put(key, value.version().revision()));
         return revisions;
     }
