@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,12 +47,45 @@ class EntryExamplesTest {
     void cart() {
         cluster.node().map(Topic.of(Cart.class)).update("ada", cart -> cart.add("tea"));
 
-        SyncMap<Cart> carts = service.map(Topic.of(Cart.class));
+        SyncMap<Cart> carts = service.map(Cart.class);
         carts.update("ada", cart -> cart.add("milk"), LeaseOptions.ttl(Duration.ofDays(7)));
         Cart current = carts.get("ada").map(Versioned::value).orElseGet(Cart::new);
 
         assertThat(current.items).containsExactly("tea", "milk");
         assertThat(cluster.stored(carts)).usingRecursiveComparison().isEqualTo(Map.of("ada", current));
+    }
+
+    @Test
+    void session() {
+        SyncMap<String> remote = cluster.node().map(Topic.of("sessions", String.class));
+        remote.put("valid", "ada");
+        SyncMap<String> sessions = service.map(remote.topic());
+
+        for (String token : List.of("valid", "expired")) {
+            LeaseOptions idle = LeaseOptions.ttl(Duration.ofMinutes(30));
+            boolean isLoggedIn =
+                    sessions.updateIfPresent(token, user -> user, idle).isPresent();
+            show(isLoggedIn);
+        }
+
+        assertThat(shown).containsExactly(true, false);
+        assertThat(cluster.stored(sessions)).containsOnlyKeys("valid");
+    }
+
+    @Test
+    void room() {
+        SyncMap<Integer> rooms = service.map(Topic.of("rooms", Integer.class));
+        joinAndLeave(rooms);
+        assertThat(cluster.stored(rooms)).isEmpty();
+
+        cluster.node().map(rooms.topic()).put("lobby", 1);
+        joinAndLeave(rooms);
+        assertThat(cluster.stored(rooms)).isEqualTo(Map.of("lobby", 1));
+    }
+
+    private static void joinAndLeave(SyncMap<Integer> rooms) {
+        rooms.compute("lobby", members -> Optional.of(members.orElse(0) + 1));
+        rooms.compute("lobby", members -> members.map(count -> count - 1).filter(count -> count > 0));
     }
 
     @Test

@@ -166,7 +166,7 @@ class MapExamplesTest {
         try (MapReplica<String> replica = instances.replica()) {
             Optional<Versioned<String>> known = replica.get("node-1");
             known.ifPresent(instance -> show(instance.value()));
-            show(replica.entries().size() + " entries at " + replica.version());
+            show(replica.size() + " entries at " + replica.version());
         }
 
         assertThat(shown).hasSize(2).startsWith("10.0.0.1:8080");

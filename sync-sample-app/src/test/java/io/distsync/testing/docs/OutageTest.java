@@ -1,12 +1,10 @@
 package io.distsync.testing.docs;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.given;
 
-import io.distsync.SyncService;
+import io.distsync.DistributedSync;
 import io.distsync.boot.test.AutoConfigureSync;
 import io.distsync.error.DeadlineExceededException;
 import org.junit.jupiter.api.Test;
@@ -19,17 +17,15 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 class OutageTest {
 
     @MockitoBean
-    private SyncService sync;
+    private DistributedSync<Visits> visits;
 
     @Autowired
     private VisitsController controller;
 
     @Test
     void visitFailsDuringAnOutage() {
-        given(sync.optimisticUpdate(eq(Visits.class), any()))
-                .willThrow(new DeadlineExceededException("the store is unreachable"));
+        given(visits.update(any())).willThrow(new DeadlineExceededException("the store is unreachable"));
 
         assertThatThrownBy(controller::visit).isInstanceOf(DeadlineExceededException.class);
-        assertThat(controller.visits()).isEqualTo(new Visits(0));
     }
 }

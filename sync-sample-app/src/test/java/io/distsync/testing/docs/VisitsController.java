@@ -1,7 +1,6 @@
 package io.distsync.testing.docs;
 
 import io.distsync.DistributedSync;
-import io.distsync.SyncService;
 import io.distsync.boot.SyncListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,17 +13,15 @@ class VisitsController {
 
     private static final Logger log = LoggerFactory.getLogger(VisitsController.class);
 
-    private final SyncService sync;
     private final DistributedSync<Visits> visits;
 
-    VisitsController(SyncService sync, DistributedSync<Visits> visits) {
-        this.sync = sync;
+    VisitsController(DistributedSync<Visits> visits) {
         this.visits = visits;
     }
 
     @PostMapping("/visits")
     Visits visit() {
-        return sync.optimisticUpdate(Visits.class, Visits::plusOne).value();
+        return visits.update(Visits::plusOne).value();
     }
 
     @GetMapping("/visits")
