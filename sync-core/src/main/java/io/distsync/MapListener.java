@@ -3,6 +3,8 @@ package io.distsync;
 import io.distsync.backend.FeedState;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the changes of a map. Calls to one listener never overlap, follow the order of the topic, and run on the
@@ -39,4 +41,47 @@ public interface MapListener<V> {
 
     /** Receives a decoding failure or an exception from another method of this listener. Delivery continues. */
     default void onError(Throwable error) {}
+
+    /**
+     * Turns a lambda into a listener that receives each change with the value that it replaces.
+     *
+     * <pre>{@code
+     * users.follow(Scope.entries(), Version.ABSENT, MapListener.withPrevious((change, previous) -> …));
+     * }</pre>
+     *
+     * @since 0.4.0
+     */
+    static <V> MapListener<V> withPrevious(WithPrevious<V> listener) {
+        return Objects.requireNonNull(listener, "listener");
+    }
+
+    /**
+     * A listener that receives one change at a time, with the value that the change replaces. The node keeps the last value of each entry
+     * for such a listener.
+     *
+     * <p>The values come from the listener's first entries and later changes. The registration therefore throws an {@link
+     * IllegalArgumentException} if the listener resumes from a position, follows the log scope or a topic that logs keys only, or
+     * overrides {@link #onSnapshot}.
+     *
+     * @since 0.4.0
+     */
+    @FunctionalInterface
+    interface WithPrevious<V> extends MapListener<V> {
+
+        /**
+         * Receives a change. An exception does not skip the other changes of the commit.
+         *
+         * @param previous the value at the version {@link MapChange#previous()}, which after a reset is the last one that the listener has
+         *     received. It is {@code null} if that version is absent, as for each of the first entries. With any other version, {@code null}
+         *     means that the value is unknown: it could not be decoded, or the change replaced it before a load had read it.
+         */
+        void onChange(MapChange<V> change, @Nullable V previous) throws Exception;
+
+        /** Fails, because only the service knows the previous values. Register this listener itself, not a wrapper around it. */
+        @Override
+        default void onChanges(List<MapChange<V>> changes) throws Exception {
+            throw new UnsupportedOperationException(
+                    "a listener with previous values must be registered itself, not called by another listener");
+        }
+    }
 }

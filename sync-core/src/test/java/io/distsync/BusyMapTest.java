@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -92,6 +93,29 @@ class BusyMapTest {
         assertThat(backend.loads).hasValue(1);
         assertThat(List.copyOf(copy.versions)).isSorted().endsWith(written.toArray(Version[]::new));
         assertThat(copy.inferredRemovals).hasValue(0);
+    }
+
+    @Test
+    @DisplayName("F40: during a load, the previous value is right, or visibly unknown if the load has not read it")
+    void previousValuesDuringALoad() {
+        busy = true;
+        backend.holdsStart = true;
+        Copy copy = new Copy();
+        Map<String, String> values = new HashMap<>();
+        Queue<String> outcomes = new ConcurrentLinkedQueue<>();
+
+        map.follow(Scope.entries(), Version.ABSENT, MapListener.withPrevious((change, previous) -> {
+            String last = change.versioned().present()
+                    ? values.put(change.key(), change.versioned().value())
+                    : values.remove(change.key());
+            String known = change.previous().isAbsent() ? "new" : previous == null ? "unknown" : "known";
+            outcomes.add(Objects.equals(last, previous) ? known : "wrong");
+            copy.apply(List.of(change));
+        }));
+        backend.followers.forEach(Follower::start);
+
+        eventually().untilAsserted(() -> assertThat(copy.entries).isEqualTo(stored()));
+        assertThat(outcomes.stream().distinct()).containsExactlyInAnyOrder("new", "known", "unknown");
     }
 
     @Test

@@ -183,6 +183,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Previous values")
+    class PreviousValues extends PreviousValueConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Gaps in the history")
     class Gaps extends GapConformance {
         @Override

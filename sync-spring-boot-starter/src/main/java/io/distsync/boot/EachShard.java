@@ -23,6 +23,8 @@ import java.lang.annotation.Target;
  * <p>Within ten minutes after startup, a {@code @Scheduled} call is made up once for each shard that arrives too late
  * for it, unless the schedule is a cron expression.
  *
+ * <p>A {@link SyncListener} method receives the current contents for each shard that arrives, and then each change for each shard.
+ *
  * <p>Each shard has its own transaction and its own {@link SyncLocked} acquisition. If the method joins its caller's
  * transaction instead, a hand-over waits for that transaction. The rules for proxies are those of {@link LeaderOnly}.
  */

@@ -28,6 +28,8 @@ import org.springframework.core.annotation.AliasFor;
  * <p><b>Scheduled calls.</b> If the node first becomes the leader within ten minutes after startup, it makes up a
  * skipped {@code @Scheduled} call, unless the schedule is a cron expression.
  *
+ * <p><b>Listeners.</b> A {@link SyncListener} method receives the current contents at the start of each term, and then the changes.
+ *
  * <p><b>Shutdown.</b> The term ends immediately, but no other node is elected until the running calls have ended. A
  * call includes the stage that it returns and the caller's transaction that it joins.
  *

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 /**
  * Marks a bean method as a listener of a topic.
  *
- * <p>The method must return {@code void}. Its first parameter is the state, optionally wrapped in {@code Versioned}. An
+ * <p>The method returns {@code void} or a {@code CompletionStage}. Its first parameter is the state, optionally wrapped in {@code Versioned}. An
  * optional second parameter receives the {@code Version}:
  *
  * <pre>{@code
@@ -46,7 +46,7 @@ import java.lang.annotation.Target;
  * {@code Versioned} parameter and check {@code present()}. If the topic has no initial value, a {@code @Nullable} state
  * parameter receives {@code null}, and a method with a non-null state parameter is not called.
  *
- * <p><b>Maps.</b> A method listens to the entries of a map if it takes a {@code String} key before the value, or a {@link
+ * <p><b>Maps.</b> A method listens to the entries of a map if it takes a key before the value, or a {@link
  * io.distsync.MapChange}. A {@code Change.Cause} and a {@code Version} may follow:
  *
  * <pre>{@code
@@ -57,6 +57,12 @@ import java.lang.annotation.Target;
  * <p>It first receives each existing entry as a write. After a delete or an expiry, the value is {@code null}, an empty {@code
  * Optional}, or a {@code Versioned} that is not present. After a reset, it receives the entries that have changed, and a delete for
  * each entry that has vanished. A {@code List<MapChange<T>>} parameter receives a whole commit in one call.
+ *
+ * <p><b>Keys.</b> A {@code String} parameter receives the whole key. For any other type, such as {@code long}, {@code UUID} or an enum, the
+ * rest of the key after the {@link #prefix()} is converted as Spring MVC converts a path variable. A key that cannot be converted counts as
+ * a failed call.
+ *
+ * <p><b>Previous values.</b> A further parameter with {@link Previous} receives the value before the change.
  *
  * <p><b>Inferred removals.</b> A state or an entry that has vanished during a reset was either deleted or has expired. {@link
  * io.distsync.MapChange#removalInferred()} and {@link io.distsync.Versioned#removalInferred()} identify such a call. A method that
@@ -73,11 +79,16 @@ import java.lang.annotation.Target;
  * first call creates a lazy bean, and every call creates a new prototype. A bean is not scanned if the container cannot
  * determine its class without creating it; its creation then logs a warning.
  *
+ * <p><b>Other annotations.</b> The next call waits for a returned stage, and for a call that {@code @Async} has moved to its executor. With
+ * {@link LeaderOnly} or {@link EachShard}, each new term or shard first receives the current contents and the last 1,000 removals that this
+ * node has seen. The node warns if it cannot deliver earlier removals, and if another aspect skips a call or returns before it.
+ *
  * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
  * to start or stop a listener manually. A start waits for the stored state, at most for {@code sync.timeout}, so that the method
  * receives each later change. The application refuses traffic until the method has received the stored state or all existing entries,
- * unless the store is down or nothing makes progress for {@code sync.lifecycle.load-stall-timeout}.
+ * unless the store is down or nothing makes progress for {@code sync.lifecycle.load-stall-timeout}. It does not wait for a method with {@link
+ * #laterOnly()}, {@link LeaderOnly} or {@link EachShard}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -98,6 +109,15 @@ public @interface SyncListener {
      * @since 0.3.0
      */
     String prefix() default "";
+
+    /**
+     * Whether the method skips the state or the entries that exist when it starts, so that a restarted node does not receive an old notice.
+     * After a reset, it receives the entries that were written or removed in the gap. If the start could not reach the store, the method also
+     * skips the changes until the first load. The node warns in both cases. Not allowed with {@link LeaderOnly} or {@link EachShard}.
+     *
+     * @since 0.4.0
+     */
+    boolean laterOnly() default false;
 
     /** Whether the method receives every change or only the latest state. A map's method always receives every change. */
     Delivery delivery() default Delivery.EVERY;

@@ -16,7 +16,8 @@ public interface SyncListenerRegistry {
     boolean isRunning(String id);
 
     /**
-     * Starts the listener unless it is already running. The listener first receives the current state.
+     * Starts the listener unless it is already running. The listener first receives the current state, unless it has {@link
+     * SyncListener#laterOnly()}.
      *
      * @throws IllegalArgumentException if no listener has this id
      */

@@ -12,6 +12,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
@@ -150,6 +151,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         ListenerTask task = delivery == Delivery.EVERY
                 ? hub.addReader(cursor -> new EveryListener<>(hub, cursor, callbacks, topic, firstLoad, context))
                 : hub.addWatcher(seen -> new LatestListener<>(hub, seen, callbacks, topic, firstLoad, context));
+        ListenerActivity.add(format, context, task);
         Subscription subscription = register(task);
         if (delivery == Delivery.EVERY || callbacks instanceof FirstLoad.NonBlockingListener) {
             firstLoad.awaitForListener(callbacks, task);

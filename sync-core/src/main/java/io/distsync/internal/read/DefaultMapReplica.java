@@ -87,6 +87,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
 
     @Override
     public Subscription onChange(MapListener<V> listener) {
+        MapListenerForm.checkPrevious(listener, true);
         MapListenerTask<V> task = add(listener);
         replica.firstLoad().awaitForListener(listener, task);
         return () -> end(task);

@@ -6,7 +6,7 @@ import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.context.LoadProgress;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The base class of tasks that call an application's listener. It catches exceptions, counts calls, and logs resets.
  * {@link SyncListenerCallbacks} lists the reasons why a listener can receive the same state twice.
  */
-abstract class ListenerTask extends SerialTask implements LoadProgress {
+abstract class ListenerTask extends SerialTask implements ListenerActivity.Listener {
 
     /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
     private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
@@ -59,6 +59,16 @@ abstract class ListenerTask extends SerialTask implements LoadProgress {
     @Override
     public final boolean isDone() {
         return loaded || isClosed();
+    }
+
+    @Override
+    public final boolean isBusy() {
+        return hasWork();
+    }
+
+    @Override
+    public final boolean isOpen() {
+        return !isClosed();
     }
 
     @Override
@@ -107,16 +117,20 @@ abstract class ListenerTask extends SerialTask implements LoadProgress {
     }
 
     final void reportMissedChanges(Version from, Version to, ResetCause cause) {
+        reportMissedChanges(from, to, cause.description(), "Implement onReset to handle such a gap");
+    }
+
+    final void reportMissedChanges(Version from, Version to, String reason, String advice) {
         LogEvent.LISTENER_MISSED_CHANGES
                 .on(log)
                 .log(
-                        "Topic '{}': listener {} has missed the changes after {} up to {} because {}. Implement "
-                                + "onReset to handle such a gap",
+                        "Topic '{}': listener {} has missed the changes after {} up to {} because {}. {}",
                         topic,
                         name,
                         from,
                         to,
-                        cause.description());
+                        reason,
+                        advice);
     }
 
     final void reportInferredRemovals(long count) {

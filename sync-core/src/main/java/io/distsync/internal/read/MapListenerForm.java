@@ -18,6 +18,19 @@ record MapListenerForm(boolean takesSnapshots, boolean takesResets, boolean take
                 overrides(listener, "onError", Throwable.class));
     }
 
+    /**
+     * Refuses a listener with previous values that would lack them.
+     *
+     * @param receivesAllValues whether the subscription begins with the entries, and its changes carry values
+     */
+    static void checkPrevious(MapListener<?> listener, boolean receivesAllValues) {
+        if (listener instanceof MapListener.WithPrevious
+                && (!receivesAllValues || of(listener).takesSnapshots())) {
+            throw new IllegalArgumentException("a listener with previous values must follow entries or keys from"
+                    + " Version.ABSENT, on a topic that logs values, and must not override onSnapshot");
+        }
+    }
+
     /** Returns whether any callback can tell the listener that it has missed changes. */
     boolean learnsOfGaps() {
         return takesSnapshots || takesResets || takesErrors;

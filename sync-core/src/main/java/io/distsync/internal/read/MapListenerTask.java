@@ -9,6 +9,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
@@ -26,6 +27,7 @@ final class MapListenerTask<V> extends ListenerTask {
     private final MapListener<V> listener;
     private final ListenerCursor<MapItem<V>> cursor;
     private final @Nullable DeliveredEntries<V> delivered; // only for a listener without onSnapshot
+    private final @Nullable ChangeCalls<V> calls; // only for a method, or a listener with previous values
 
     /** Only for a resumed listener of all entries that does not handle resets, and only until its first reset. */
     private @Nullable EarlierEntries earlier;
@@ -54,6 +56,8 @@ final class MapListenerTask<V> extends ListenerTask {
                 context);
         this.listener = listener;
         this.cursor = cursor;
+        this.calls =
+                listener instanceof MapListener.WithPrevious<V> single ? new ChangeCalls<>(format, this, single) : null;
         MapListenerForm form = MapListenerForm.of(listener);
         boolean hasSnapshots = !(scope instanceof Scope.Log);
         this.delivered = hasSnapshots && !form.takesSnapshots() ? new DeliveredEntries<>(format) : null;
@@ -65,6 +69,7 @@ final class MapListenerTask<V> extends ListenerTask {
                 earlier = new EarlierEntries();
             }
         }
+        ListenerActivity.add(format, context, this);
     }
 
     /** Returns the entries whose keys the caller must provide, if there are any. Valid before the first item. */
@@ -80,7 +85,11 @@ final class MapListenerTask<V> extends ListenerTask {
 
     @Override
     boolean step() {
+        if (calls != null) {
+            calls.takeOverIfDue();
+        }
         MapItem<V> item = awaited == null ? cursor.poll(this) : awaited;
+        boolean flushed = calls != null && !(item instanceof MapItem.Changes) && calls.flush();
         if (item instanceof MapItem.Changes<V> commit) {
             if (!skipsChanges) {
                 deliverCommit(commit);
@@ -88,7 +97,7 @@ final class MapListenerTask<V> extends ListenerTask {
         } else if (item instanceof MapItem.Snapshot<V> snapshot) {
             awaited = snapshot.contents().isPending() ? snapshot : null;
             if (awaited != null) {
-                return false;
+                return flushed;
             }
             deliverSnapshot(snapshot.contents().entries(), snapshot.head());
         } else if (item instanceof MapItem.Reset<V> reset) {
@@ -101,7 +110,7 @@ final class MapListenerTask<V> extends ListenerTask {
         } else if (item instanceof MapItem.Refused<V> refused) {
             report(refused.reason());
         }
-        return item != null;
+        return item != null || flushed;
     }
 
     private void deliverCommit(MapItem.Changes<V> commit) {
@@ -112,12 +121,24 @@ final class MapListenerTask<V> extends ListenerTask {
                 earlier.onDelivered(commit.changes(), delivered);
             }
         }
-        deliverChanges(commit.changes(), commit.headers());
+        if (calls == null) {
+            deliverTogether(commit.changes(), commit.headers());
+        } else {
+            calls.onCommit(commit);
+        }
     }
 
     private void deliverReset(MapItem.Reset<V> reset) {
         recordReset(reset.from(), reset.to(), reset.cause());
-        if (mustReportReset || reset.cause() == ResetCause.LATE_START) {
+        if (calls != null && calls.demand().laterOnly()) {
+            reportMissedChanges(
+                    reset.from(),
+                    reset.to(),
+                    reset.cause().description(),
+                    reset.cause() == ResetCause.LATE_START
+                            ? "It asks for later changes only, and receives none of these"
+                            : "It receives those whose entries are still stored");
+        } else if (mustReportReset || reset.cause() == ResetCause.LATE_START) {
             mustReportReset = false;
             reportMissedChanges(reset.from(), reset.to(), reset.cause());
         }
@@ -141,6 +162,9 @@ final class MapListenerTask<V> extends ListenerTask {
         skipsChanges = entries == null;
         if (entries == null) {
             cursor.losePosition();
+            if (calls != null) {
+                calls.onSnapshotAbandoned(head);
+            }
             return;
         }
         entries.errors().forEach(this::report);
@@ -151,32 +175,22 @@ final class MapListenerTask<V> extends ListenerTask {
         List<MapItem.Changed<V>> changes = delivered.changesTo(entries, head);
         long removals = changes.stream()
                 .filter(change -> change.cause() == Change.Cause.DELETE)
+                .filter(change -> calls == null || calls.demand().selects(change.key()))
                 .count();
         if (removals > 0) {
             reportInferredRemovals(removals);
         }
-        deliverChanges(changes, Map.of());
+        if (calls == null) {
+            deliverTogether(changes, Map.of());
+        } else {
+            calls.onSnapshot(changes, head);
+        }
     }
 
     private List<MapEntry<V>> inKeyOrder(MapItem.Entries<V> entries) {
         List<MapEntry<V>> list = read(entries.stored(), MapItem.Stored::read);
         list.sort(Comparator.comparing(MapEntry::key));
         return list;
-    }
-
-    private void deliverChanges(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
-        if (!(listener instanceof MethodListener<V> method)) {
-            deliverTogether(changes, headers);
-            return;
-        }
-        List<MapItem.Changed<V>> selected = changes.stream()
-                .filter(change -> change.key().startsWith(method.prefix()))
-                .toList();
-        if (method.takesCommits()) {
-            deliverTogether(selected, headers);
-        } else {
-            selected.forEach(change -> deliverTogether(List.of(change), headers));
-        }
     }
 
     private void deliverTogether(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
@@ -194,7 +208,9 @@ final class MapListenerTask<V> extends ListenerTask {
 
     @Override
     Delivery delivery() {
-        return Delivery.EVERY;
+        return calls != null && calls.demand().calls() == MethodListener.Calls.LATEST_STATE
+                ? Delivery.LATEST
+                : Delivery.EVERY;
     }
 
     @Override

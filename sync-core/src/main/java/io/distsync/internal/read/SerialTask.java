@@ -47,6 +47,11 @@ abstract class SerialTask implements Subscription {
         return closed;
     }
 
+    /** Returns whether a step is running or due. */
+    final boolean hasWork() {
+        return (awake.get() && !closed) || running.isLocked();
+    }
+
     /** Signals that work may be available. */
     final void wake() {
         if (!awake.get() && awake.compareAndSet(false, true)) {

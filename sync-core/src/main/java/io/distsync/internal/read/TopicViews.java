@@ -147,6 +147,7 @@ public final class TopicViews<T> {
         Objects.requireNonNull(scope, "scope");
         Objects.requireNonNull(listener, "listener");
         boolean canHaveReplica = format.topic().options().logPayloads();
+        MapListenerForm.checkPrevious(listener, canHaveReplica && after.isAbsent() && !(scope instanceof Scope.Log));
         if (canHaveReplica
                 && scope instanceof Scope.Entries
                 && after.isAbsent()

@@ -28,6 +28,12 @@ final class ViewValue<T> {
         this.copies = isShared ? null : copies;
     }
 
+    @SuppressWarnings("NullAway") // as above
+    private ViewValue(Version version, Supplier<Versioned<T>> copies) {
+        this.shared = new Versioned<>(null, version, true);
+        this.copies = copies;
+    }
+
     static <T> ViewValue<T> of(TopicFormat<T> format, Payload payload, Version version) {
         Supplier<Versioned<T>> copies = () -> new Versioned<>(payload.value(format), version, true);
         return new ViewValue<>(copies.get(), copies);
@@ -53,6 +59,16 @@ final class ViewValue<T> {
     @Nullable
     Object forStatus() {
         return copies == null ? shared.value() : new DeferredValue(() -> read().value());
+    }
+
+    /** Returns a present value that no reader can change, not even through a collection that readers otherwise share. */
+    ViewValue<T> isolated(TopicFormat<T> format) {
+        if (copies != null || Mutability.isImmutable(shared.value())) {
+            return this;
+        }
+        T own = format.decodedCopy(shared.value());
+        Version version = version();
+        return new ViewValue<>(version, () -> new Versioned<>(format.decodedCopy(own), version, true));
     }
 
     /** Returns the value for one reader. */

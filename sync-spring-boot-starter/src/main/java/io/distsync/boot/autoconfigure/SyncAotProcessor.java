@@ -129,7 +129,15 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
         private void registerAnnotatedMethod(Method method, Class<?> type) {
             hints.registerMethod(method, ExecutableMode.INVOKE);
             if (AnnotatedElementUtils.hasAnnotation(method, SyncListener.class)) {
-                registerStateAndArguments(ListenerSignature.of(method, type).stateType());
+                ListenerSignature signature = ListenerSignature.of(method, type);
+                registerStateAndArguments(signature.stateType());
+                if (signature.convertsKey()) {
+                    // Spring converts a key with a constructor or a factory method of its type.
+                    hints.registerType(
+                            method.getParameterTypes()[0],
+                            MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS,
+                            MemberCategory.INVOKE_PUBLIC_METHODS);
+                }
             }
             SyncLocked locked = AnnotatedElementUtils.findMergedAnnotation(method, SyncLocked.class);
             if (locked != null && locked.name().contains("#{")) {

@@ -4,15 +4,19 @@ import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
+import io.distsync.boot.internal.method.Ownership;
 import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.SyncElections;
 import io.distsync.internal.concurrent.ShutdownDeadline;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -22,7 +26,7 @@ import org.springframework.context.SmartLifecycle;
  * Joins the elections of all {@link LeaderOnly} methods while the context runs. This bean starts late and stops before
  * the web server and the schedulers, so that another node can take over as soon as the running calls have ended.
  */
-final class Leaderships implements SmartLifecycle {
+final class Leaderships implements SmartLifecycle, Ownership.Source {
 
     /*
      * Threads. The container calls start and stop. The monitor guards joining and stopping, so a late call cannot join
@@ -38,6 +42,9 @@ final class Leaderships implements SmartLifecycle {
     private final Map<String, Participation> participations = new ConcurrentHashMap<>();
     private final @Nullable Leaderships parent;
     private final ThreadStack<LeaderTerm> terms;
+
+    /** The callbacks for a new term in any election of the context hierarchy. They outlast a stop. */
+    private final List<Runnable> onElected;
 
     /** The calls on the beans of this context, including those in the elections of the parent context. */
     private final RunningWork calls = new RunningWork();
@@ -63,6 +70,7 @@ final class Leaderships implements SmartLifecycle {
         this.events = events;
         this.parent = parent;
         this.terms = parent == null ? new ThreadStack<>() : parent.terms;
+        this.onElected = parent == null ? new CopyOnWriteArrayList<>() : parent.onElected;
     }
 
     /** The application-facing API. It is a separate bean, so that tests can mock it. */
@@ -99,11 +107,36 @@ final class Leaderships implements SmartLifecycle {
         if (running && participation(election) == null) {
             synchronized (this) {
                 if (running) {
-                    return participations.computeIfAbsent(election, it -> Participation.join(elections, it, events));
+                    return participations.computeIfAbsent(
+                            election, it -> Participation.join(elections, it, events, this::onElected));
                 }
             }
         }
         return participation(election);
+    }
+
+    private void onElected() {
+        onElected.forEach(Runnable::run);
+    }
+
+    @Override
+    public Optional<Ownership> of(Method method, Class<?> beanType) {
+        return methods.find(method, beanType).map(found -> new Ownership() {
+            @Override
+            public List<?> held() {
+                Participation participation = ensureJoined(found.election());
+                if (participation == null) {
+                    return List.of();
+                }
+                participation.awaitDecision(timeout);
+                return participation.candidacy().term().stream().toList();
+            }
+
+            @Override
+            public void onGain(Runnable callback) {
+                onElected.add(callback);
+            }
+        });
     }
 
     /** Returns the term for a call, which counts as running until the future completes. */

@@ -30,8 +30,9 @@ record Participation(Candidacy candidacy, CompletableFuture<Void> decided, Runni
      * Joins the election. Returns {@code null} if a test has mocked {@link SyncElections}, so this node never leads.
      */
     @SuppressWarnings("ConstantValue")
-    static @Nullable Participation join(SyncElections elections, String election, ApplicationEventPublisher events) {
-        Listener listener = new Listener(events, new RunningWork(), new CopyOnWriteArrayList<>());
+    static @Nullable Participation join(
+            SyncElections elections, String election, ApplicationEventPublisher events, Runnable onElected) {
+        Listener listener = new Listener(events, new RunningWork(), new CopyOnWriteArrayList<>(List.of(onElected)));
         Candidacy candidacy = elections.join(election, listener);
         return (Object) candidacy == null
                 ? null

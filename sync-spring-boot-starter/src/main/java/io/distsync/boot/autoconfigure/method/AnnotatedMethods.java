@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ public final class AnnotatedMethods<A extends Annotation, M> {
                         InterceptedMethod.of(type, specific, beanType),
                         specific,
                         Objects.requireNonNull(annotation(specific))));
+    }
+
+    /** Returns the resolved attributes of a method, or nothing if it lacks the annotation. */
+    public Optional<M> find(Method method, Class<?> beanType) {
+        return Optional.ofNullable(annotation(method)).map(present -> of(method, beanType));
     }
 
     private @Nullable A annotation(Method method) {

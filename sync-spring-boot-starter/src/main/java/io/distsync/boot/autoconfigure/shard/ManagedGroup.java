@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.shard;
 
 import io.distsync.Topic;
+import io.distsync.boot.internal.method.Ownership;
 import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
@@ -24,7 +25,7 @@ import java.util.function.IntConsumer;
  * A group that outlives the starts and stops of its context. It delegates to a member while the context runs, and
  * otherwise to a member with the weight 0, which only observes.
  */
-final class ManagedGroup implements ShardGroup {
+final class ManagedGroup implements ShardGroup, Ownership {
 
     /*
      * Threads. The container never overlaps start, stop and destroy. The monitor orders them with changes of the
@@ -82,6 +83,17 @@ final class ManagedGroup implements ShardGroup {
     /** Registers a callback that receives the index of each shard that has become active. */
     void onArrival(IntConsumer callback) {
         arrivalCallbacks.add(callback);
+    }
+
+    @Override
+    public void onGain(Runnable callback) {
+        onArrival(shard -> callback.run());
+    }
+
+    /** Takes the monitor, because a shard can arrive before {@link #start} has stored the new member. */
+    @Override
+    public synchronized List<Shard> held() {
+        return delegate.owned();
     }
 
     /** Delays a hand-over like a running task until the transaction has ended. A task on the shard must call this. */

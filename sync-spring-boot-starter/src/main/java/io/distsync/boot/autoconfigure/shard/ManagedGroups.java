@@ -7,6 +7,7 @@ import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
+import io.distsync.boot.internal.method.ListenerCall;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.event.EventStore;
 import io.distsync.internal.concurrent.ShutdownDeadline;
@@ -75,7 +76,7 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
         return Collections.unmodifiableMap(groups);
     }
 
-    private ManagedGroup get(String name) {
+    ManagedGroup get(String name) {
         ManagedGroup group = groups.get(name);
         if (group == null) {
             throw new IllegalArgumentException(
@@ -99,7 +100,7 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
             }
             CompletableFuture<Void> transaction = CallerTransaction.whenEnded(call);
             group.forEachOwned(shard -> {
-                if (filter.test(shard.index())) {
+                if (ListenerCall.isFor(call, shard) && filter.test(shard.index())) {
                     group.delayHandOver(shard, transaction);
                     invoke(call, shard);
                 }

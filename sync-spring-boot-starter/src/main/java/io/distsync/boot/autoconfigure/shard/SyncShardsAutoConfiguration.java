@@ -12,6 +12,7 @@ import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.ProcessName;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
+import io.distsync.boot.internal.method.Ownership;
 import io.distsync.shard.SyncShards;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -108,16 +109,27 @@ public final class SyncShardsAutoConfiguration {
                         Binder.get(environment).bindOrCreate("sync.shards", SyncShardsProperties.class)));
     }
 
-    /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */
+    @Bean
+    Ownership.Source syncShardOwnership(AnnotatedMethods<EachShard, ShardMethod> methods, ManagedGroups groups) {
+        return (method, beanType) -> methods.find(method, beanType).map(found -> groups.get(found.group()));
+    }
+
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncShardPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
-        AnnotatedMethods<EachShard, ShardMethod> methods = new AnnotatedMethods<>(
+    static AnnotatedMethods<EachShard, ShardMethod> syncShardMethods(ConfigurableBeanFactory beans) {
+        return new AnnotatedMethods<>(
                 EachShard.class,
                 (described, method, annotation) -> ShardMethod.of(
                         described,
                         String.valueOf(beans.resolveEmbeddedValue(annotation.value())),
                         beans.getBean(SyncShardsProperties.class)));
+    }
+
+    /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotatedMethodPostProcessor syncShardPostProcessor(
+            AnnotatedMethods<EachShard, ShardMethod> methods, ConfigurableBeanFactory beans, Environment environment) {
         MethodInterceptor interceptor = call -> {
             Class<?> beanType = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
             String group = methods.of(call.getMethod(), beanType).group();

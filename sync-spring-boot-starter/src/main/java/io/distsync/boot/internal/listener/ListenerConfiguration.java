@@ -41,6 +41,11 @@ public class ListenerConfiguration {
     }
 
     @Bean
+    static ListenerAdvice syncListenerAdvice() {
+        return new ListenerAdvice();
+    }
+
+    @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationCheck<SyncListener> syncListenerCheck(BeanFactory beans) {
         return new ListenerCheck(beans);

@@ -13,10 +13,13 @@ import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.boot.internal.load.AwaitedLoad;
+import io.distsync.boot.internal.method.Ownership;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LoadProgress;
 import io.distsync.internal.context.MethodListener;
+import io.distsync.internal.context.MethodListener.Calls;
+import io.distsync.internal.context.MethodListener.Demand;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.List;
@@ -33,8 +36,8 @@ final class ListenerContainer<T> {
 
     private final String id;
     private final Topic<T> topic;
-    private final String prefix;
-    private final Delivery delivery;
+    private final Demand demand;
+    private final List<Ownership> ownerships;
     private final ListenerTarget target;
     private final SyncListenerErrorHandler errorHandler;
     private final boolean autoStartup;
@@ -45,21 +48,30 @@ final class ListenerContainer<T> {
      */
     private final AtomicReference<@Nullable Run> current = new AtomicReference<>();
 
+    /** @param ownerships the leadership and the shards that the method needs */
     ListenerContainer(
             String id,
             Topic<T> topic,
-            String prefix,
-            Delivery delivery,
+            Demand demand,
+            List<Ownership> ownerships,
             ListenerTarget target,
             SyncListenerErrorHandler errorHandler,
             boolean autoStartup) {
         this.id = id;
         this.topic = topic;
-        this.prefix = prefix;
-        this.delivery = delivery;
+        this.demand = demand;
+        this.ownerships = ownerships;
         this.target = target;
         this.errorHandler = errorHandler;
         this.autoStartup = autoStartup;
+        ownerships.forEach(ownership -> ownership.onGain(this::onGain));
+    }
+
+    private void onGain() {
+        Run run = current.get();
+        if (run != null && run.duty != null) {
+            run.duty.wake();
+        }
     }
 
     String id() {
@@ -88,17 +100,28 @@ final class ListenerContainer<T> {
 
     /** Returns the load after which the method receives each change. Empty if it is stopped, or receives only the latest state. */
     Optional<FirstLoad> firstLoad() {
-        return delivery == Delivery.EVERY ? awaitedLoad().map(AwaitedLoad::view) : Optional.empty();
+        return demand.calls() != Calls.LATEST_STATE || demand.laterOnly()
+                ? load().map(AwaitedLoad::view)
+                : Optional.empty();
     }
 
-    /** Returns the delivery of the first contents to the method. Empty if it is stopped. */
+    /** Returns the delivery of the first contents to the method. Empty if it is stopped, skips them, or needs a leadership or shards. */
     Optional<AwaitedLoad> awaitedLoad() {
+        return demand.laterOnly() || !ownerships.isEmpty() ? Optional.empty() : load();
+    }
+
+    private Optional<AwaitedLoad> load() {
         return Optional.ofNullable(current.get()).map(run -> run.awaitedLoad);
     }
 
     private Run open(SyncService service) {
+        // The state is also the entry with the empty key, and only the listeners of a map can skip or keep values.
+        boolean isPlain = !demand.takesPrevious() && !demand.laterOnly() && ownerships.isEmpty();
         try {
-            return target.signature().isForMap() ? new MapRun(service.map(topic)) : new StateRun(service.sync(topic));
+            // A handle also refuses a topic that logs keys only.
+            return demand.isForState() && (isPlain || !topic.options().logPayloads())
+                    ? new StateRun(service.sync(topic))
+                    : new MapRun(service.map(topic));
         } catch (IllegalArgumentException e) {
             throw InvalidSyncTopicException.refused("listener '" + id + "'", e);
         }
@@ -120,8 +143,9 @@ final class ListenerContainer<T> {
     }
 
     /** The subscription between one start and the next stop. The public methods serve both kinds of listener. */
-    abstract class Run implements FirstLoad.NonBlockingListener {
+    abstract class Run implements FirstLoad.NonBlockingListener, ListenerTarget.Caller {
 
+        final @Nullable ListenerDuty duty = ownerships.isEmpty() ? null : new ListenerDuty(ownerships);
         volatile boolean muted;
         volatile @Nullable AwaitedLoad awaitedLoad;
 
@@ -132,6 +156,21 @@ final class ListenerContainer<T> {
         @Override
         public void registered(FirstLoad load, LoadProgress progress) {
             awaitedLoad = new AwaitedLoad("listener '" + id + "'", load, progress);
+        }
+
+        @Override
+        public boolean isStopped() {
+            return muted;
+        }
+
+        @Override
+        public boolean isFor(Object shard) {
+            return duty == null || duty.includes(shard);
+        }
+
+        @Override
+        public boolean isOnDuty() {
+            return duty == null || duty.isActive();
         }
 
         void begin() {
@@ -188,7 +227,7 @@ final class ListenerContainer<T> {
 
         @Override
         void subscribe() {
-            handle.onChange(delivery, this);
+            handle.onChange(demand.calls() == Calls.STATE ? Delivery.EVERY : Delivery.LATEST, this);
         }
 
         @Override
@@ -199,7 +238,7 @@ final class ListenerContainer<T> {
         @Override
         public void onChange(Versioned<T> state) throws Exception {
             if (!muted) {
-                target.call(state);
+                target.call(state, null, this);
             }
         }
     }
@@ -226,19 +265,31 @@ final class ListenerContainer<T> {
         }
 
         @Override
-        public String prefix() {
-            return prefix;
+        public Demand demand() {
+            return demand;
         }
 
         @Override
-        public boolean takesCommits() {
-            return target.signature().form() == ListenerSignature.Form.CHANGES;
+        public @Nullable Duty duty() {
+            return duty;
+        }
+
+        @Override
+        public void onChange(MapChange<T> change, @Nullable T previous) throws Exception {
+            if (muted) {
+                return;
+            }
+            if (demand.isForState()) {
+                target.call(change.versioned(), previous, this);
+            } else {
+                target.call(List.of(change), previous, this);
+            }
         }
 
         @Override
         public void onChanges(List<MapChange<T>> changes) throws Exception {
             if (!muted) {
-                target.call(changes);
+                target.call(changes, null, this);
             }
         }
     }

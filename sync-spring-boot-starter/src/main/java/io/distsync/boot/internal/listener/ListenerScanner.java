@@ -1,15 +1,21 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.Delivery;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.Topic;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
+import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.boot.internal.method.BeanMethods;
+import io.distsync.boot.internal.method.Ownership;
+import io.distsync.internal.context.MethodListener.Calls;
+import io.distsync.internal.context.MethodListener.Demand;
 import io.distsync.internal.message.Text;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Set;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
@@ -33,6 +39,7 @@ final class ListenerScanner implements SmartInitializingSingleton {
     private final ListenerRegistry listeners;
     private final UncalledListeners uncalled;
     private final EmbeddedValueResolver valueResolver;
+    private final KeyConversion keys;
 
     ListenerScanner(
             ConfigurableListableBeanFactory beans,
@@ -44,6 +51,7 @@ final class ListenerScanner implements SmartInitializingSingleton {
         this.listeners = listeners;
         this.uncalled = uncalled;
         this.valueResolver = new EmbeddedValueResolver(beans);
+        this.keys = new KeyConversion(beans);
     }
 
     @Override
@@ -56,12 +64,12 @@ final class ListenerScanner implements SmartInitializingSingleton {
         ListenerSignature signature = ListenerSignature.of(method, type);
         String location = signature.toString();
         ListenerAttributes attributes = ListenerAttributes.of(annotation, signature, valueResolver);
+        String prefix = attributes.prefix();
+        ListenerTarget target = new ListenerTarget(beans, beanName, signature, keys.of(signature, prefix));
         Topic<?> topic = attributes.topicIn(topics, signature);
-        ListenerTarget target = new ListenerTarget(beans, beanName, signature);
         if (beans.containsSingleton(beanName)) {
             target.check();
         }
-        String prefix = attributes.prefix();
         if (signature.isForMap()) {
             checkMapListener(prefix, location);
         } else {
@@ -75,12 +83,37 @@ final class ListenerScanner implements SmartInitializingSingleton {
                 new ListenerContainer<>(
                         id.isEmpty() ? generatedId(beanName, method) : id,
                         topic,
-                        prefix,
-                        annotation.delivery(),
+                        new Demand(
+                                calls(signature, annotation),
+                                prefix,
+                                signature.takesPrevious(),
+                                annotation.laterOnly()),
+                        ownerships(signature, annotation),
                         target,
                         errorHandler(attributes, annotation.errorHandling(), location),
                         attributes.autoStartup()),
                 location);
+    }
+
+    private static Calls calls(ListenerSignature signature, SyncListener annotation) {
+        if (signature.isForMap()) {
+            return signature.form() == ListenerSignature.Form.CHANGES ? Calls.COMMIT : Calls.CHANGE;
+        }
+        return annotation.delivery() == Delivery.EVERY ? Calls.STATE : Calls.LATEST_STATE;
+    }
+
+    /** Uses the sources of this context only, because each context advises its own beans. */
+    private List<Ownership> ownerships(ListenerSignature signature, SyncListener annotation) {
+        List<Ownership> ownerships = beans.getBeansOfType(Ownership.Source.class, false, false).values().stream()
+                .flatMap(source -> source.of(signature.method(), signature.beanType()).stream())
+                .toList();
+        if (annotation.laterOnly() && !ownerships.isEmpty()) {
+            throw new InvalidSyncListenerException(
+                    signature.toString(),
+                    "has laterOnly = true, so it would miss the changes between two leaders or two owners of a shard.",
+                    "Remove laterOnly, and let the method remove each entry that it has handled.");
+        }
+        return ownerships;
     }
 
     private static void checkSingleAnnotation(Method method, String location) {

@@ -41,6 +41,12 @@ abstract class AbstractSyncListenerTest {
         return service(context).send(AppState.class, new AppState(counter, ""));
     }
 
+    static void assertNext(AssertableApplicationContext context, Object... expected) throws InterruptedException {
+        for (Object each : expected) {
+            assertThat(received(context).next()).isEqualTo(each);
+        }
+    }
+
     /** Records the values that the listeners receive. */
     static class Deliveries {
 

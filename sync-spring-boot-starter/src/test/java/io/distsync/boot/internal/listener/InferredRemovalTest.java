@@ -9,17 +9,10 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
-import io.distsync.backend.ChangeListener;
-import io.distsync.backend.ForwardingSyncBackend;
-import io.distsync.backend.Scope;
-import io.distsync.backend.Selection;
-import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.version.Version;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -127,40 +120,5 @@ class InferredRemovalTest extends AbstractSyncListenerTest {
                                 .containsOnly(removal));
             }
         });
-    }
-
-    /** Replaces changes with a reset, as a store does after it has trimmed its log. */
-    private static final class GapBackend extends ForwardingSyncBackend {
-
-        private record Feed(String topic, Scope scope, ChangeListener listener, Subscription subscription) {}
-
-        private final List<Feed> feeds = new ArrayList<>();
-
-        GapBackend() {
-            super(LocalSyncBackend.create());
-        }
-
-        @Override
-        public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-            Subscription subscription = super.follow(topic, after, scope, listener);
-            feeds.add(new Feed(topic, scope, listener, subscription));
-            return subscription;
-        }
-
-        void hide(Runnable change) {
-            assertThat(feeds)
-                    .as("the methods of a topic share one subscription")
-                    .hasSize(1);
-            Feed feed = feeds.get(0);
-            Version from = head(feed.topic());
-            feed.subscription().close();
-            change.run();
-            feed.listener().onReset(from, head(feed.topic()));
-            var unused = super.follow(feed.topic(), Version.ABSENT, feed.scope(), feed.listener());
-        }
-
-        private Version head(String topic) {
-            return read(topic, Selection.none()).toCompletableFuture().join().head();
-        }
     }
 }
