@@ -156,6 +156,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.distsync</groupId>
       <artifactId>sync-raft</artifactId>
       <optional>true</optional>

@@ -1,15 +1,14 @@
 package io.distsync.boot.test;
 
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.boot.internal.TestClockCustomizer;
 import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.job.SyncJobs;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
@@ -41,11 +40,8 @@ public final class SyncTestAutoConfiguration {
 
     @Bean
     SyncTestStore syncTestStore(
-            LocalSyncBackend syncTestBackend,
-            SimulatedConnection connection,
-            ObjectProvider<SyncListenerRegistry> listeners,
-            ObjectProvider<StoreResetListener> recipes) {
-        return new SyncTestStore(syncTestBackend, connection, listeners, recipes);
+            LocalSyncBackend syncTestBackend, SimulatedConnection connection, ConfigurableListableBeanFactory beans) {
+        return new SyncTestStore(syncTestBackend, connection, beans);
     }
 
     /** Jobs that the application defines itself keep their own clock. */
