@@ -121,6 +121,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.listener.not_called",
             Level.WARN,
             "a `@SyncListener` method cannot receive changes; the line gives the remedy"),
+    LISTENER_ENDED_WITH_MAIN(
+            "sync.listener.ended_with_main",
+            Level.WARN,
+            "the application has listeners, but exits because its `main` method has returned; the line gives the remedy"),
     READINESS_AWAITED(
             "sync.readiness.awaited",
             Level.WARN,

@@ -1,15 +1,18 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.ShutdownTimes;
 import io.distsync.internal.concurrent.ShutdownDeadline;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.node.NodeEntry;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -47,6 +50,9 @@ final class ContextLifetime
     private volatile @Nullable Supplier<ShutdownDeadline> shutdown;
     private volatile @Nullable ShutdownDeadline deadline;
 
+    /** The service of a started application that has not turned off {@code sync.lifecycle.keep-alive}. */
+    private volatile @Nullable SyncService expectedToStay;
+
     ContextLifetime(ApplicationContext context) {
         this.context = context;
     }
@@ -71,12 +77,38 @@ final class ContextLifetime
         starting = null; // Every other event follows the refresh.
         if (event instanceof ContextClosedEvent) {
             beginDeadline();
+            reportEndOfMain();
         }
+    }
+
+    private void reportEndOfMain() {
+        SyncService service = expectedToStay;
+        if (service != null && hasListeners(service) && hasMainEnded()) {
+            LogEvent.LISTENER_ENDED_WITH_MAIN
+                    .on(log)
+                    .log(
+                            "The application exits because its main method has returned, and listeners do not keep the JVM alive."
+                                    + " Set spring.main.keep-alive=true for a worker, or sync.lifecycle.keep-alive=false for a command"
+                                    + " that should exit");
+        }
+    }
+
+    private static boolean hasListeners(SyncService service) {
+        return ListenerActivity.on(service.backend()).stream().anyMatch(ListenerActivity.Listener::isOpen);
+    }
+
+    /** The JVM calls this method after its last non-daemon thread has ended. A signal and {@code System.exit} call another one. */
+    private static boolean hasMainEnded() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown")
+                        && frame.getMethodName().equals("shutdown"));
     }
 
     private void onStarted() {
         starting = null;
         if (context.getBean(SyncLifecycleProperties.class).keepAlive()) {
+            expectedToStay = context.getBean(ActiveService.class).service();
             var unused = BackgroundWork.whenDefinedIn(context).thenRun(this::keepAlive);
         }
     }
