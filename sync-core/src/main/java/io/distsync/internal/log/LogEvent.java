@@ -3,7 +3,10 @@ package io.distsync.internal.log;
 import io.distsync.logging.DocumentedLogEvent;
 import org.slf4j.event.Level;
 
-/** The events that the service, the recipes and the starter log. Each backend declares its own. */
+/**
+ * The events that the service, the recipes and the starter log. Each backend declares its own. The class is long because it is one
+ * table.
+ */
 public enum LogEvent implements DocumentedLogEvent {
     DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
     LISTENERS_INTERRUPTED(
