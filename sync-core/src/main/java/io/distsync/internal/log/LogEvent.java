@@ -40,6 +40,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "a blocking write has run on a thread of Netty or Reactor; logged once"),
     VIEW_REFUSED(
             "sync.view.refused", Level.ERROR, "a map is too large for the heap, so its view or subscription has ended"),
+    STREAM_FAILED(
+            "sync.stream.failed",
+            Level.ERROR,
+            "a `SyncStream` has ended with an error; at most one line in ten seconds"),
     LISTENER_STARTS_LATE(
             "sync.listener.starts_late",
             Level.INFO,

@@ -40,6 +40,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
     private final LazySet<SerialTask> tasks = new LazySet<>();
+    private final LazySet<ViewReader<T>> readers = new LazySet<>();
     private volatile @Nullable Instant closedAt;
 
     /** The version at the time of opening, if the view was still loading then. The first read clears it. */
@@ -161,7 +162,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public Flow.Publisher<Versioned<T>> publisher() {
-        return subscriber -> {
+        Flow.Publisher<Versioned<T>> states = subscriber -> {
             Objects.requireNonNull(subscriber, "subscriber");
             StatePublisher<T> publisher = replica.stateListeners()
                     .addReader(cursor -> new StatePublisher<>(replica, cursor, subscriber, this::end, context));
@@ -172,6 +173,17 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
                 publisher.complete();
             }
         };
+        return new ViewReader.Source<>(states, this::newReader);
+    }
+
+    private ViewReader<T> newReader() {
+        requireOpen();
+        ViewReader<T> reader = replica.mapListeners().newReader(replica, readers::remove);
+        readers.add(reader);
+        if (closedAt != null) {
+            reader.onHandleClosed();
+        }
+        return reader;
     }
 
     /** Returns a future that completes when the view is current. */
@@ -222,6 +234,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
                 end(task);
             }
         }
+        readers.list().forEach(ViewReader::onHandleClosed);
         replica.signalAll();
         onClose.accept(this);
     }

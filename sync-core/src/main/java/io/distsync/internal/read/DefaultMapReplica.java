@@ -29,6 +29,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final LazySet<MapListenerTask<V>> tasks = new LazySet<>();
+    private final LazySet<ViewReader<V>> readers = new LazySet<>();
     private volatile @Nullable Instant closedAt;
 
     DefaultMapReplica(Replica<V> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
@@ -107,6 +108,15 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
         return task;
     }
 
+    ViewReader<V> newReader() {
+        ViewReader<V> reader = replica.mapListeners().newReader(replica, readers::remove);
+        readers.add(reader);
+        if (closedAt != null) {
+            reader.onHandleClosed();
+        }
+        return reader;
+    }
+
     EarlierEntries.Keys keysOfFeed() {
         return replica.keys();
     }
@@ -131,6 +141,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
             closedAt = context.time().instant();
         }
         tasks.list().forEach(this::end);
+        readers.list().forEach(ViewReader::onHandleClosed);
         onClose.accept(this);
     }
 }

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,26 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
             commits.add(task, cursor.inBuffer());
             task.wake();
             return task;
+        }
+    }
+
+    ViewReader<T> newReader(Replica<T> replica, Consumer<ViewReader<T>> onClose) {
+        return new ViewReader<>(replica, replica.stateListeners().key(), state, format, context, onClose);
+    }
+
+    /** Adds a task that reads the items after this call through the returned cursor. */
+    SharedQueue<MapItem<T>>.Cursor addReader(SerialTask task) {
+        synchronized (lock) {
+            SharedQueue<MapItem<T>>.Cursor cursor = commits.cursor();
+            commits.add(task, cursor);
+            return cursor;
+        }
+    }
+
+    /** Returns whether the contents show a completed load, and no reset is replacing them. */
+    boolean hasContents() {
+        synchronized (lock) {
+            return state.hasEntries() && state.load() == null && pendingReset == null;
         }
     }
 

@@ -95,6 +95,10 @@ final class StateHub<T> implements ListenerCursor.Source<Object> {
         }
     }
 
+    String key() {
+        return key;
+    }
+
     Latest<T> latest() {
         synchronized (lock) {
             return new Latest<>(state.delivered(), state.deliveredHeaders(), lastFailure, failures);

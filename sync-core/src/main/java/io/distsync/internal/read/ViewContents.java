@@ -4,6 +4,7 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,6 +85,18 @@ final class ViewContents<T> {
                 action.accept(key, value);
             }
         });
+    }
+
+    /** Returns the keys apart from the single state. The iterator returns each key once that exists until the iteration ends. */
+    Iterator<String> keyIterator() {
+        return entries.keySet().iterator();
+    }
+
+    /** Returns an entry as the feed has delivered it, or {@code null} if it is absent. */
+    @Nullable
+    ViewValue<T> ofFeed(String key) {
+        ViewValue<T> value = feedValues.getOrDefault(key, entries.get(key));
+        return value == null || !value.present() ? null : value;
     }
 
     int size() {
