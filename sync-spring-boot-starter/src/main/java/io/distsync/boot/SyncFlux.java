@@ -1,15 +1,18 @@
 package io.distsync.boot;
 
 import io.distsync.DistributedSync;
+import io.distsync.MapChange;
+import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.event.EventFilter;
 import io.distsync.event.EventStore;
 import io.distsync.event.RecordedEvent;
 import io.distsync.version.Version;
+import java.util.List;
 import reactor.adapter.JdkFlowAdapter;
 import reactor.core.publisher.Flux;
 
-/** Exposes events and state changes as Reactor streams. The application must depend on {@code reactor-core}. */
+/** Exposes events and the changes of states and maps as Reactor streams. The application must depend on {@code reactor-core}. */
 public final class SyncFlux {
 
     private SyncFlux() {}
@@ -38,5 +41,21 @@ public final class SyncFlux {
     /** Returns the current state and every later change. See {@link DistributedSync#publisher()}. */
     public static <T> Flux<Versioned<T>> states(DistributedSync<T> handle) {
         return JdkFlowAdapter.flowPublisherToFlux(handle.publisher());
+    }
+
+    /**
+     * Returns the current entries of a map, and then the changes of each commit. The first list has a write for each entry, in key
+     * order, and is empty for an empty map. It arrives when the map has loaded. All subscribers share the node's {@linkplain
+     * SyncMap#replica replica}.
+     *
+     * <p>The stream completes when the map is closed. It fails with {@link io.distsync.error.SkippedChangesException} if the
+     * subscriber falls behind the node's buffer or the view is reset, with {@link io.distsync.error.UndecodableStateException} if a
+     * value cannot be decoded, and with {@link io.distsync.error.RejectedException} if the map is too large for the heap. A new
+     * subscription starts with the current entries again.
+     *
+     * @since 0.4.0
+     */
+    public static <V> Flux<List<MapChange<V>>> changes(SyncMap<V> map) {
+        return Flux.create(sink -> new MapEmitter<>(map, sink).start());
     }
 }

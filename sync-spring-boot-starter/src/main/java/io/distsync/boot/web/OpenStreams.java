@@ -1,0 +1,189 @@
+package io.distsync.boot.web;
+
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.read.ViewReader;
+import io.distsync.time.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * The open streams of an application. They end in the first phase of the shutdown, because the web server would wait for them in a
+ * later one.
+ */
+final class OpenStreams implements SmartLifecycle, AutoCloseable {
+
+    static final String LAST_EVENT_ID = "Last-Event-ID";
+
+    /** Proxies must neither cache, compress nor buffer a stream. */
+    static final Map<String, String> HEADERS = Map.of(
+            "Content-Type", "text/event-stream",
+            "Cache-Control", "no-store, no-transform",
+            "X-Accel-Buffering", "no");
+
+    private static final Logger log = LoggerFactory.getLogger(OpenStreams.class);
+
+    /** One faulty value fails the streams of all browsers, again and again. */
+    private static final Duration QUIET_AFTER_FAILURE = Duration.ofSeconds(10);
+
+    private final Function<Object, byte[]> json;
+    private final Duration keepAlive;
+    private final Scheduler timer;
+    private final Set<Stream> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean ticking = new AtomicBoolean();
+    private final AtomicBoolean quiet = new AtomicBoolean();
+    private volatile boolean running;
+    private volatile boolean stopped;
+
+    OpenStreams(Function<Object, byte[]> json, Duration keepAlive, Scheduler timer) {
+        this.json = json;
+        this.keepAlive = keepAlive;
+        this.timer = timer;
+    }
+
+    /** Opens the view of a stream. The caller must start or end the result. */
+    Stream open(SyncStream<?> source, @Nullable String lastEventId) {
+        ViewReader<?> reader = source.source().readers().get();
+        return new Stream(
+                reader, new StreamProtocol(source, reader, lastEventId, json, cause -> logFailure(source, cause)));
+    }
+
+    private void logFailure(SyncStream<?> source, Throwable cause) {
+        String topic = source.source().topic().name();
+        if (quiet.compareAndSet(false, true)) {
+            timer.schedule(() -> quiet.set(false), QUIET_AFTER_FAILURE);
+            LogEvent.STREAM_FAILED
+                    .on(log)
+                    .setCause(cause)
+                    .log("A stream of topic '{}' failed; its browser receives the status FAILED and reconnects", topic);
+        } else {
+            log.debug("A stream of topic '{}' failed", topic, cause);
+        }
+    }
+
+    int size() {
+        return open.size();
+    }
+
+    private void tick() {
+        open.forEach(Stream::requestKeepAlive);
+        timer.schedule(this::tick, keepAlive);
+    }
+
+    @Override
+    public void start() {
+        stopped = false;
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        running = false;
+        open.forEach(Stream::end);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public void close() {
+        stop();
+        timer.close();
+    }
+
+    /** Moves the bytes of one protocol to its connection, on the dispatcher of the service. */
+    final class Stream {
+
+        private final ViewReader<?> reader;
+        private final StreamProtocol protocol;
+        private volatile @Nullable Connection connection;
+        private volatile boolean keepAliveDue;
+        private volatile boolean ended;
+
+        private Stream(ViewReader<?> reader, StreamProtocol protocol) {
+            this.reader = reader;
+            this.protocol = protocol;
+        }
+
+        /** A stream that starts during the shutdown ends at once. An error status would keep the browser from reconnecting. */
+        void start(Connection target) {
+            connection = target;
+            open.add(this);
+            if (ticking.compareAndSet(false, true)) {
+                timer.schedule(OpenStreams.this::tick, keepAlive);
+            }
+            reader.start(() -> step(target));
+            if (stopped || ended) {
+                end();
+            }
+        }
+
+        /** Releases the view of a stream that cannot start. */
+        void abandon() {
+            reader.close();
+        }
+
+        /** Signals that the connection can take more bytes. */
+        void wake() {
+            reader.wake();
+        }
+
+        private void requestKeepAlive() {
+            keepAliveDue = true;
+            reader.wake();
+        }
+
+        /** Ends the response, even while a function of the application blocks the step. */
+        void end() {
+            ended = true;
+            Connection target = connection;
+            if (target != null) {
+                target.close();
+            }
+            reader.wake();
+        }
+
+        private boolean step(Connection target) {
+            try {
+                if (!ended && !reader.isHandleClosed()) {
+                    if (!target.isReady()) {
+                        return false;
+                    }
+                    if (!protocol.hasFailed()) {
+                        return sendNext(target);
+                    }
+                }
+            } catch (IOException | RuntimeException e) {
+                log.debug("Lost the connection of a stream", e);
+            }
+            ended = true;
+            reader.close();
+            open.remove(this);
+            target.close();
+            return false;
+        }
+
+        private boolean sendNext(Connection target) throws IOException {
+            if (keepAliveDue) {
+                keepAliveDue = false;
+                protocol.keepAlive();
+            }
+            byte[] piece = protocol.next();
+            if (piece != null && piece.length > 0) {
+                target.write(piece);
+            }
+            return piece != null;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.distsync.boot.web;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.core.ResolvableType;
+import org.springframework.http.MediaType;
+import org.springframework.http.ReactiveHttpOutputMessage;
+import org.springframework.http.codec.HttpMessageWriter;
+import org.springframework.http.server.reactive.AbstractServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** Sends the {@link SyncStream} that a controller or a handler function of WebFlux returns as a body. */
+final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
+
+    /** The time that a browser has to take the last bytes of a stream that has ended. */
+    private static final Duration LAST_WRITE = Duration.ofSeconds(1);
+
+    private final OpenStreams streams;
+
+    ReactiveStreams(OpenStreams streams) {
+        this.streams = streams;
+    }
+
+    @Override
+    public List<MediaType> getWritableMediaTypes() {
+        return List.of(MediaType.TEXT_EVENT_STREAM);
+    }
+
+    @Override
+    public List<MediaType> getWritableMediaTypes(ResolvableType type) {
+        return canWrite(type, null) ? getWritableMediaTypes() : List.of();
+    }
+
+    /** Accepts any media type, because a stream has no other form. */
+    @Override
+    public boolean canWrite(ResolvableType type, @Nullable MediaType mediaType) {
+        return type.toClass() == SyncStream.class;
+    }
+
+    @Override
+    public Mono<Void> write(
+            Publisher<? extends SyncStream<?>> body,
+            ResolvableType type,
+            @Nullable MediaType mediaType,
+            ReactiveHttpOutputMessage message,
+            Map<String, Object> hints) {
+        return write(body, null, message);
+    }
+
+    @Override
+    public Mono<Void> write(
+            Publisher<? extends SyncStream<?>> body,
+            ResolvableType actualType,
+            ResolvableType elementType,
+            @Nullable MediaType mediaType,
+            ServerHttpRequest request,
+            ServerHttpResponse response,
+            Map<String, Object> hints) {
+        return write(body, request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID), response);
+    }
+
+    private Mono<Void> write(
+            Publisher<? extends SyncStream<?>> body, @Nullable String lastEventId, ReactiveHttpOutputMessage response) {
+        return Flux.from(body).singleOrEmpty().flatMap(source -> {
+            OpenStreams.HEADERS.forEach(response.getHeaders()::set);
+            Sinks.Empty<Void> ended = Sinks.empty();
+            Flux<byte[]> pieces = Flux.create(sink -> start(streams.open(source, lastEventId), sink, ended));
+            return response.writeAndFlushWith(pieces.map(
+                            piece -> Mono.just(response.bufferFactory().wrap(piece))))
+                    .or(ended.asMono()
+                            .then(Mono.delay(LAST_WRITE))
+                            .then(Mono.fromRunnable(() -> disconnect(response))));
+        });
+    }
+
+    /** Reactor Netty would wait for a stalled browser even after the handler has completed. */
+    private static void disconnect(ReactiveHttpOutputMessage response) {
+        if (response instanceof ServerHttpResponseDecorator decorator) {
+            disconnect(decorator.getDelegate());
+        } else if (response instanceof AbstractServerHttpResponse server
+                && server.<Object>getNativeResponse() instanceof Disposable connection) {
+            connection.dispose();
+        }
+    }
+
+    private static void start(OpenStreams.Stream stream, FluxSink<byte[]> sink, Sinks.Empty<Void> ended) {
+        sink.onRequest(count -> stream.wake()).onDispose(stream::end);
+        stream.start(new SinkConnection(sink, ended));
+    }
+
+    private record SinkConnection(FluxSink<byte[]> sink, Sinks.Empty<Void> ended) implements Connection {
+
+        @Override
+        public boolean isReady() {
+            return sink.requestedFromDownstream() > 0;
+        }
+
+        @Override
+        public void write(byte[] piece) {
+            sink.next(piece);
+        }
+
+        @Override
+        public void close() {
+            sink.complete();
+            var unused = ended.tryEmitEmpty();
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.distsync.boot.web;
+
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.WriteListener;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A response of a servlet container with non-blocking output. */
+final class ServletConnection implements Connection, AsyncListener, WriteListener {
+
+    /*
+     * Threads. The container reuses a response after it has reported the end. `writing` makes that report wait for a write in
+     * progress, and `closed` prevents any later one. The wait is limited, because the write may need a lock of the container.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(ServletConnection.class);
+    private static final long WRITE_WAIT_SECONDS = 1;
+
+    private final OpenStreams.Stream stream;
+    private final AsyncContext async;
+    private final ServletOutputStream out;
+    private final ReentrantLock writing = new ReentrantLock();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Becomes true after the filters of the request have returned, so that they can still add headers. */
+    private volatile boolean writable;
+
+    private boolean unflushed;
+
+    ServletConnection(OpenStreams.Stream stream, AsyncContext async) throws IOException {
+        this.stream = stream;
+        this.async = async;
+        this.out = async.getResponse().getOutputStream();
+    }
+
+    void start() {
+        async.setTimeout(0);
+        async.addListener(this);
+        try {
+            out.setWriteListener(this);
+        } catch (UnsupportedOperationException ofMockMvc) {
+            writable = true;
+        }
+        stream.start(this);
+    }
+
+    @Override
+    public boolean isReady() throws IOException {
+        writing.lock();
+        try {
+            if (!writable || closed.get() || !out.isReady()) {
+                return false;
+            }
+            if (unflushed) {
+                unflushed = false;
+                out.flush();
+                return out.isReady();
+            }
+            return true;
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** The stream asks {@link #isReady()} after each write, which flushes as soon as the container allows it. */
+    @Override
+    public void write(byte[] piece) throws IOException {
+        writing.lock();
+        try {
+            if (!closed.get()) {
+                out.write(piece);
+                unflushed = true;
+            }
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            awaitWrite();
+            complete();
+        }
+    }
+
+    private void complete() {
+        try {
+            async.complete();
+        } catch (IllegalStateException e) {
+            log.debug("The container has already ended the response of a stream", e);
+        }
+    }
+
+    private void awaitWrite() {
+        try {
+            if (writing.tryLock(WRITE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                writing.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void onWritePossible() {
+        writable = true;
+        stream.wake();
+    }
+
+    @Override
+    public void onError(Throwable error) {
+        stream.end();
+    }
+
+    /** Tomcat dispatches to the error page unless this very callback completes the response. */
+    @Override
+    public void onError(AsyncEvent event) {
+        if (closed.get()) {
+            complete();
+        }
+        stream.end();
+    }
+
+    @Override
+    public void onTimeout(AsyncEvent event) {
+        stream.end();
+    }
+
+    @Override
+    public void onComplete(AsyncEvent event) {
+        closed.set(true);
+        awaitWrite();
+        stream.end();
+    }
+
+    @Override
+    public void onStartAsync(AsyncEvent event) {}
+}

@@ -1,0 +1,317 @@
+package io.distsync.boot.web;
+
+import io.distsync.MapChange;
+import io.distsync.backend.FeedState;
+import io.distsync.internal.concurrent.Randomness;
+import io.distsync.internal.read.ViewReader;
+import io.distsync.version.Version;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one browser receives. The caller asks for the next bytes whenever the connection can take them. This class has no
+ * thread, lock or clock, and knows no web server.
+ */
+final class StreamProtocol {
+
+    /*
+     * Invariant. After each message, the browser has exactly the visible entries at the position of its id. An id is empty if this
+     * node could not decode a value, because another node would take that value for delivered.
+     *
+     * Resuming under a filter. The log has no old values, so a node cannot derive which keys the browser has. It guesses them: an
+     * entry that has not changed since the id was as visible as it is now, and any other as visible as after its next change. The
+     * id carries a fingerprint of the true keys. If the guess differs, the browser receives new contents.
+     */
+
+    private static final long RETRY_MILLIS = 1_000;
+    private static final long RETRY_AFTER_FAILURE_MILLIS = 10_000;
+
+    /** Bounds the work of one call, also if a prefix or filter rejects everything. */
+    private static final int STEPS_PER_PIECE = 512;
+
+    private enum Phase {
+        /** Waits for the view. */
+        STARTING,
+        /** Guesses the browser's keys among the entries that have not changed since its id. */
+        GUESSING_UNCHANGED,
+        /** Guesses the browser's keys among the entries that the log shows as changed. */
+        GUESSING_CHANGED,
+        /** Sends the commits from the browser's id to the view's position. */
+        REPLAYING,
+        CONTENTS,
+        LIVE,
+        FAILED
+    }
+
+    private final ViewReader<?> reader;
+    private final boolean isMap;
+    private final boolean isFiltered;
+    private final Visibility visibility;
+    private final EventWriter out;
+    private final Consumer<Throwable> onFailure;
+
+    private Phase phase = Phase.STARTING;
+
+    /** The id from which the browser wants to resume, until that has turned out to be impossible. */
+    private @Nullable EventId resumed;
+
+    /** The position after which the reader's commits follow. */
+    private Version start = Version.ABSENT;
+
+    private Version position = Version.ABSENT;
+    private ViewReader.@Nullable Batch<?> batch;
+    private ViewReader<?>.@Nullable Replay replay;
+    private boolean lacksValues;
+    private String sentId = "";
+    private @Nullable FeedState sentState;
+
+    StreamProtocol(
+            SyncStream<?> stream,
+            ViewReader<?> reader,
+            @Nullable String lastEventId,
+            Function<Object, byte[]> json,
+            Consumer<Throwable> onFailure) {
+        this.reader = reader;
+        this.isMap = stream.source().prefix() != null;
+        this.isFiltered = stream.isFiltered();
+        this.visibility = new Visibility(stream, reader.key());
+        this.out = new EventWriter(isMap, json);
+        this.onFailure = onFailure;
+        this.resumed = EventId.parse(lastEventId);
+        out.retry(withJitter(RETRY_MILLIS));
+    }
+
+    /** Spreads the browsers of a stopped node over time. */
+    private static long withJitter(long millis) {
+        return millis / 2 + Randomness.current().nextLong(millis);
+    }
+
+    /** Returns the next bytes, an empty array after work that has produced none yet, or {@code null} if there is nothing to do. */
+    byte @Nullable [] next() {
+        boolean progress = true;
+        try {
+            for (int i = 0; i < STEPS_PER_PIECE && progress && !out.isFull(); i++) {
+                progress = step();
+            }
+        } catch (Throwable e) {
+            fail(e);
+        }
+        byte[] piece = out.take();
+        return piece.length == 0 && !progress ? null : piece;
+    }
+
+    /** Returns whether {@link #next} has returned the last bytes. */
+    boolean hasFailed() {
+        return phase == Phase.FAILED;
+    }
+
+    /** Adds a keep-alive. It moves the id past the commits that the browser did not need, so that the log can still continue it. */
+    void keepAlive() {
+        if (!out.isInMessage()) {
+            out.keepAlive();
+            if (phase == Phase.LIVE && batch == null && !id().equals(sentId)) {
+                sentId = id();
+                out.id(sentId);
+            }
+        }
+    }
+
+    private boolean step() {
+        if (phase == Phase.FAILED) {
+            return false;
+        }
+        if (batch != null) {
+            continueBatch(batch);
+            return true;
+        }
+        if (!out.isInMessage()) {
+            reportState();
+        }
+        return switch (phase) {
+            case STARTING -> start();
+            case GUESSING_UNCHANGED -> guessUnchanged();
+            case GUESSING_CHANGED, REPLAYING -> continueReplay(Objects.requireNonNull(replay));
+            case CONTENTS -> continueContents();
+            case LIVE, FAILED -> accept(reader.poll()) || restartAfterGap();
+        };
+    }
+
+    /** A page is current only when it has caught up with its node. */
+    private void reportState() {
+        FeedState state = reader.feedState();
+        if (state != sentState && (state != FeedState.CURRENT || phase == Phase.LIVE)) {
+            sentState = state;
+            out.status(state.name());
+        }
+    }
+
+    private boolean start() {
+        Throwable refusal = reader.refusal();
+        if (refusal != null) {
+            fail(refusal);
+            return false;
+        }
+        Version head = reader.restart();
+        if (head == null) {
+            return false;
+        }
+        start = head;
+        visibility.clear();
+        EventId id = resumed;
+        if (id != null && id.position().revision() <= head.revision()) {
+            phase = Phase.GUESSING_UNCHANGED;
+        } else if (id != null && reader.feedState() != FeedState.CURRENT && !reader.lacksValues()) {
+            return false; // A node without its store would take the page back in time.
+        } else {
+            resumed = null;
+            lacksValues = reader.lacksValues();
+            phase = Phase.CONTENTS;
+            out.begin(true);
+        }
+        return true;
+    }
+
+    private boolean guessUnchanged() {
+        if (!isFiltered) {
+            finishGuess();
+        } else if (!accept(reader.scan())) {
+            // The scan has skipped the entries that changed meanwhile, so the range ends at the view's present
+            // position.
+            replay = reader.replay(resumed().position(), reader.head());
+            phase = Phase.GUESSING_CHANGED;
+        }
+        return true;
+    }
+
+    private void finishGuess() {
+        if (visibility.fingerprint() == resumed().fingerprint()) {
+            reader.skipContents();
+            replay = reader.replay(resumed().position(), start);
+            phase = Phase.REPLAYING;
+        } else {
+            restart();
+        }
+    }
+
+    private boolean continueReplay(ViewReader<?>.Replay running) {
+        if (accept(running.poll())) {
+            return true;
+        }
+        if (running.hasFailed()) {
+            restart();
+        } else if (!running.isComplete()) {
+            return false;
+        } else if (phase == Phase.GUESSING_CHANGED) {
+            finishGuess();
+        } else {
+            replay = null;
+            position = start;
+            phase = Phase.LIVE;
+        }
+        return true;
+    }
+
+    private boolean continueContents() {
+        if (reader.isConsistent()) {
+            endMessage();
+            phase = Phase.LIVE;
+        } else if (!accept(reader.scan()) && !accept(reader.poll())) {
+            var unused = restartAfterGap();
+        }
+        return true;
+    }
+
+    private boolean restartAfterGap() {
+        if (reader.hasGap()) {
+            restart();
+        }
+        return phase == Phase.STARTING;
+    }
+
+    /** Prepares new contents. */
+    private void restart() {
+        out.discard();
+        resumed = null;
+        replay = null;
+        phase = Phase.STARTING;
+    }
+
+    private boolean accept(ViewReader.@Nullable Batch<?> next) {
+        batch = next;
+        return next != null;
+    }
+
+    private void continueBatch(ViewReader.Batch<?> current) {
+        boolean isGuessing = phase == Phase.GUESSING_UNCHANGED || phase == Phase.GUESSING_CHANGED;
+        if (!current.changes().hasNext()) {
+            batch = null;
+            position = current.end();
+            lacksValues |= current.failure() != null;
+            if (phase != Phase.CONTENTS && out.isInMessage()) {
+                endMessage();
+            }
+        } else if (isGuessing) {
+            guess(current.changes().next());
+        } else {
+            send(current.changes().next());
+        }
+    }
+
+    private void guess(MapChange<?> change) {
+        Version before = phase == Phase.GUESSING_UNCHANGED ? change.versioned().version() : change.previous();
+        if (!before.isAbsent() && !before.isNewerThan(resumed().position()) && visibility.valueOf(change) != null) {
+            visibility.show(change.key());
+        }
+    }
+
+    private void send(MapChange<?> change) {
+        String key = change.key();
+        Version version = change.versioned().version();
+        Object value = visibility.valueOf(change);
+        if (value != null) {
+            visibility.show(key);
+            write(key, true, value, version);
+        } else if (visibility.hide(key)) {
+            writeRemoval(key, version);
+        } else if (!isMap && phase == Phase.CONTENTS) {
+            writeRemoval(key, Version.ABSENT);
+        }
+    }
+
+    /** A state that a filter rejects looks like an absent one. */
+    private void writeRemoval(String key, Version version) {
+        write(key, false, isMap ? null : visibility.convert(key, reader.absent(version)), version);
+    }
+
+    private void write(String key, boolean present, @Nullable Object value, Version version) {
+        if (!out.isInMessage()) {
+            out.begin(false);
+        }
+        out.change(key, present, value, version);
+    }
+
+    private void endMessage() {
+        sentId = id();
+        out.end(sentId);
+    }
+
+    private String id() {
+        return lacksValues ? "" : new EventId(position, visibility.fingerprint()).toString();
+    }
+
+    private EventId resumed() {
+        return Objects.requireNonNull(resumed);
+    }
+
+    /** Clears the id, because a resume would meet the same value in the log, even after the entry has been repaired. */
+    private void fail(Throwable reason) {
+        phase = Phase.FAILED;
+        out.discard();
+        out.id("");
+        out.retry(withJitter(RETRY_AFTER_FAILURE_MILLIS));
+        out.status("FAILED");
+        onFailure.accept(reason);
+    }
+}

@@ -1,0 +1,67 @@
+package io.distsync.boot.web;
+
+import io.distsync.time.Scheduler;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication.Type;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Auto-configuration that lets controllers return a {@link SyncStream}. It adds no endpoint.
+ *
+ * @since 0.4.0
+ */
+@AutoConfiguration
+@ConditionalOnWebApplication
+@EnableConfigurationProperties(SyncStreamProperties.class)
+public final class SyncStreamAutoConfiguration {
+
+    @Bean
+    OpenStreams syncStreams(ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties) {
+        Supplier<JsonMapper> mapper = SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
+        return new OpenStreams(
+                value -> mapper.get().writeValueAsBytes(value),
+                properties.keepAlive(),
+                Scheduler.threaded("distsync-streams"));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = Type.SERVLET)
+    @ConditionalOnClass(WebMvcConfigurer.class)
+    static class ServletConfiguration {
+
+        @Bean
+        ServletStreams syncServletStreams(OpenStreams streams) {
+            return new ServletStreams(streams);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = Type.REACTIVE)
+    static class ReactiveConfiguration {
+
+        /** A {@code CodecCustomizer} would also reach clients, and would miss an application with {@code @EnableWebFlux}. */
+        @Bean
+        static BeanPostProcessor syncReactiveStreams(ObjectProvider<OpenStreams> streams) {
+            return new BeanPostProcessor() {
+                @Override
+                public Object postProcessAfterInitialization(Object bean, String name) {
+                    if (bean instanceof ServerCodecConfigurer codecs) {
+                        codecs.customCodecs().register(new ReactiveStreams(streams.getObject()));
+                    }
+                    return bean;
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.distsync.boot.web;
+
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import java.time.Duration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for the streams to browsers.
+ *
+ * @param keepAlive Interval of the keep-alives, which must be shorter than the idle timeout of each proxy. From 50ms to 1h.
+ * @since 0.4.0
+ */
+@ConfigurationProperties("sync.streams")
+public record SyncStreamProperties(@DefaultValue("15s") Duration keepAlive) {
+
+    /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
+    public SyncStreamProperties {
+        if (keepAlive.compareTo(Duration.ofMillis(50)) < 0 || keepAlive.compareTo(Duration.ofHours(1)) > 0) {
+            throw new InvalidSyncPropertyException("sync.streams.keep-alive", keepAlive, "must be from 50ms to 1h");
+        }
+    }
+}
