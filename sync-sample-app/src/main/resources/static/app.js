@@ -9,6 +9,7 @@ const MAX_TRACKED_CHANGES = 3000;
 const BURST = 500;
 const MAX_SAMPLES = BURST; // the figures after a burst describe exactly that burst
 const MIN_BARS = 60;
+const NODES_POLL_MS = 500;
 const HOLD_SECONDS = 10;
 const CLICK_MATCH_MS = 1_500;
 const REQUEST_TIMEOUT_MS = 15_000;
@@ -61,7 +62,8 @@ class BoundedMap extends Map {
 
 const model = {
   connected: false,
-  view: null, // the latest state from the node
+  source: { node: '', mode: '', status: 'RESYNCING' }, // the node that sends the states
+  view: null, // the latest state from the node, with the members of `source`
   seen: 0, // changes that arrived on this page
   rows: [], // newest first
   samples: [], // latencies in ms, oldest first
@@ -238,7 +240,7 @@ function drawState() {
   announce();
 }
 
-const FEED_LEVELS = { CURRENT: 'good', RESYNCING: 'warn', STALE: 'bad' };
+const FEED_LEVELS = { CURRENT: 'good', RESYNCING: 'warn', STALE: 'bad', FAILED: 'bad' };
 
 /** Shows the node's feed status. The status is unknown while the page is disconnected. */
 function drawFeed(view) {
@@ -498,13 +500,6 @@ function showToken(element, token) {
   }
 }
 
-// Refresh the displayed durations even if no event arrives.
-setInterval(() => {
-  if (model.cluster) {
-    draw();
-  }
-}, 1_000);
-
 const followUps = new Map(); // id of a status line -> function that may return its next text
 
 /** Shows a reply below its button. Each redraw calls `next`, and the first text that it returns replaces the reply. */
@@ -543,30 +538,26 @@ let retryMs = RETRY_MS.first;
 
 function connect() {
   const source = new EventSource('api/events');
-  for (const name of ['snapshot', 'change', 'reset']) {
-    source.addEventListener(name, (event) => {
-      const at = now();
-      onStateEvent(parse(event.data), name, at);
-      draw();
-      if (name === 'snapshot') {
-        fillFromHistory();
-      }
-    });
-  }
-  source.addEventListener('status', (event) => {
-    const { status } = parse(event.data);
-    if (model.view) {
-      model.view = { ...model.view, status };
-      draw();
+  let isFirst = true; // the first message of a connection
+  source.addEventListener('message', (event) => {
+    const at = now();
+    const { reset, earlier = [], ...latest } = parse(event.data);
+    const name = !reset ? 'change' : isFirst ? 'snapshot' : 'reset';
+    isFirst = false;
+    [...earlier, latest].forEach((change) => onStateEvent(viewOf(change), name, at));
+    draw();
+    if (name === 'snapshot') {
+      fillFromHistory();
     }
   });
-  source.addEventListener('nodes', (event) => {
-    model.cluster = parse(event.data);
-    draw();
-  });
+  source.addEventListener('status', (event) => updateSource({ status: event.data }));
   source.addEventListener('open', () => {
     retryMs = RETRY_MS.first;
+    isFirst = true;
     setConnection(true, 'live', 'good');
+    updateSource({ status: 'RESYNCING' });
+    identifyNode();
+    refreshNodes();
   });
   source.addEventListener('error', () => {
     if (source.readyState === EventSource.CONNECTING) {
@@ -587,18 +578,57 @@ function setConnection(connected, text, level) {
   draw();
 }
 
+/** Gives a change of the stream the form of `api/state`. Its version is `epoch-revision@link` or `absent`. */
+function viewOf({ value, present, version }) {
+  const [, epoch = 0, revision = 0] = /^(\d+)-(\d+)/.exec(version) ?? [];
+  return { ...model.source, value, present, epoch: Number(epoch), version: Number(revision) };
+}
+
+function updateSource(members) {
+  Object.assign(model.source, members);
+  model.view &&= { ...model.view, ...model.source };
+  draw();
+}
+
+/** Resolves to the JSON of a resource, or to null. The event stream reports connection problems. */
+async function read(path) {
+  try {
+    const response = await fetch(path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    return response.ok ? parse(await response.text()) : null;
+  } catch {
+    return null;
+  }
+}
+
+async function identifyNode() {
+  const state = await read('api/state');
+  if (state) {
+    if (state.status !== 'CURRENT') {
+      model.view ??= state; // the stream sends no state before the node has reached its store
+    }
+    updateSource({ node: state.node, mode: state.mode });
+  }
+}
+
+let readingNodes = false;
+
+/** The list of nodes combines the registry with an election. It is not one topic, so the page polls it. */
+async function refreshNodes() {
+  if (model.connected && !readingNodes && !document.hidden) {
+    readingNodes = true;
+    model.cluster = (await read('api/nodes')) ?? model.cluster;
+    readingNodes = false;
+    draw();
+  }
+}
+
+setInterval(refreshNodes, NODES_POLL_MS);
+
 /** Loads the changes from before the page connected. They have no arrival time and therefore no latency. */
 async function fillFromHistory() {
-  try {
-    const response = await fetch('api/changes', { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    if (response.ok) {
-      const states = parse(await response.text()).map((entry) => entry.state);
-      states.forEach((state, index) => addRow(rowOf(state, states[index + 1])));
-      draw();
-    }
-  } catch {
-    // The history is optional, and the event stream reports connection problems.
-  }
+  const states = ((await read('api/changes')) ?? []).map((entry) => entry.state);
+  states.forEach((state, index) => addRow(rowOf(state, states[index + 1])));
+  draw();
 }
 
 // -------------------------------------------------------------------------------------------------------- clicks

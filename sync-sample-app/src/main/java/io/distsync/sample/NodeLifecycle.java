@@ -1,6 +1,5 @@
 package io.distsync.sample;
 
-import io.distsync.backend.Subscription;
 import io.distsync.election.Candidacy;
 import io.distsync.election.ElectionView;
 import io.distsync.election.Leader;
@@ -165,16 +164,6 @@ final class NodeLifecycle implements SmartLifecycle {
                 instances.all().stream()
                         .map(each -> isSelf(each) ? self(each) : node(each, term))
                         .toList());
-    }
-
-    /** Notifies the listener whenever the nodes may have changed. Calls may overlap. */
-    Subscription onChange(Runnable listener) {
-        Subscription nodesSubscription = instances.onChange((before, after) -> listener.run());
-        Subscription leaderSubscription = election.onChange(leader -> listener.run());
-        return () -> {
-            nodesSubscription.close();
-            leaderSubscription.close();
-        };
     }
 
     private boolean isSelf(ServiceInstance instance) {

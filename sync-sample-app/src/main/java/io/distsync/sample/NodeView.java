@@ -1,11 +1,8 @@
 package io.distsync.sample;
 
-import io.distsync.Delivery;
 import io.distsync.DistributedSync;
-import io.distsync.SyncListenerCallbacks;
 import io.distsync.SyncService;
 import io.distsync.Versioned;
-import io.distsync.backend.Subscription;
 import org.springframework.stereotype.Component;
 
 /** This node's view of the shared state. Reads are local and perform no I/O. */
@@ -37,16 +34,8 @@ final class NodeView {
                 versioned.present(),
                 versioned.version().revision(),
                 versioned.version().epoch(),
-                status(),
+                state.status().state().name(),
                 node,
                 mode);
-    }
-
-    String status() {
-        return state.status().state().name();
-    }
-
-    Subscription subscribe(SyncListenerCallbacks<AppState> listener) {
-        return state.onChange(Delivery.EVERY, listener);
     }
 }

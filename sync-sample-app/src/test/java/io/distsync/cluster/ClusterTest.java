@@ -119,7 +119,7 @@ class ClusterTest {
     @FullBuildTest
     @ParameterizedTest
     @CsvSource({
-        "--sample.max-streams=0, sample.max-streams must be from 1 to 10000",
+        "--sync.streams.keep-alive=0s, sync.streams.keep-alive must be from 50ms to 1h",
         "-Dsync.test.redis=/missing/redis-server, Cannot run program \"/missing/redis-server\""
     })
     void failedStartShowsItsCauseAndLeavesNothing(String option, String cause) throws IOException {

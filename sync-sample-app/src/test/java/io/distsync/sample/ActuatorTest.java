@@ -67,8 +67,7 @@ class ActuatorTest {
                 .contains("\nsync_commit_batch_updates_count{")
                 .contains("\nsync_listener_deliveries_total{")
                 .contains("\nsync_feed_state_topics{")
-                .contains("\nsync_updates_pending{")
-                .contains("\nsample_event_streams{");
+                .contains("\nsync_updates_pending{");
     }
 
     @Test

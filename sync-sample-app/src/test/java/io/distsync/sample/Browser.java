@@ -80,9 +80,15 @@ public final class Browser implements AutoCloseable {
 
     /** Opens the page in a new tab, waits until it is connected, and returns the handle for {@link #show}. */
     public String openTab(String url) {
+        String tab = openPlainTab(url);
+        awaitText("stream", "live");
+        return tab;
+    }
+
+    /** Opens any page in a new tab, and returns the handle for {@link #show}. */
+    public String openPlainTab(String url) {
         driver.switchTo().newWindow(WindowType.TAB);
         driver.get(url);
-        awaitText("stream", "live");
         return driver.getWindowHandle();
     }
 

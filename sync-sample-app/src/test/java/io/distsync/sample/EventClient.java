@@ -2,6 +2,7 @@ package io.distsync.sample;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
 
+import io.distsync.version.Version;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
 /** Reads an event stream in the background, as a browser would. */
@@ -25,8 +25,7 @@ final class EventClient implements AutoCloseable {
 
     private final HttpResponse<InputStream> response;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Event> nodes = new LinkedBlockingQueue<>();
-    private final AtomicInteger comments = new AtomicInteger();
+    private final BlockingQueue<String> statuses = new LinkedBlockingQueue<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private EventClient(HttpResponse<InputStream> response) {
@@ -58,26 +57,25 @@ final class EventClient implements AutoCloseable {
         return response.headers().firstValue(name).orElse("");
     }
 
-    /** Waits for the next state or status event. */
+    /** Waits for the next state. */
     Event next() throws InterruptedException {
         return next(events);
     }
 
-    /** Waits for the next {@code nodes} event. */
-    Event nextNodes() throws InterruptedException {
-        return next(nodes);
+    /** Skips the {@code status} events up to one with the given status. */
+    void awaitStatus(String status) throws InterruptedException {
+        String received = next(statuses);
+        while (!received.equals(status)) {
+            received = next(statuses);
+        }
     }
 
-    private static Event next(BlockingQueue<Event> queue) throws InterruptedException {
-        Event event = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
+    private static <E> E next(BlockingQueue<E> queue) throws InterruptedException {
+        E event = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
         if (event == null) {
             throw new AssertionError("no event within " + BOUND.toSeconds() + " s");
         }
         return event;
-    }
-
-    int comments() {
-        return comments.get();
     }
 
     /** Waits for the server to end the stream. Returns {@code false} on timeout. */
@@ -85,27 +83,25 @@ final class EventClient implements AutoCloseable {
         return ended.await(BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 
-    void disconnect() throws IOException {
-        response.body().close();
-    }
-
     @Override
     public void close() throws IOException {
-        disconnect();
+        response.body().close();
     }
 
     private void read() {
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-            Event event = Event.NONE;
+            String type = "";
+            StringBuilder data = new StringBuilder();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith(":")) {
-                    comments.incrementAndGet();
-                } else if (!line.isEmpty()) {
-                    event = event.with(line);
-                } else if (!event.equals(Event.NONE)) {
-                    (event.name().equals("nodes") ? nodes : events).add(event);
-                    event = Event.NONE;
+                if (line.startsWith("event:")) {
+                    type = line.substring("event:".length());
+                } else if (line.startsWith("data:")) {
+                    data.append(line.substring("data:".length()));
+                } else if (line.isEmpty() && !data.isEmpty()) {
+                    dispatch(type, data.toString());
+                    type = "";
+                    data.setLength(0);
                 }
             }
         } catch (IOException e) {
@@ -115,31 +111,25 @@ final class EventClient implements AutoCloseable {
         }
     }
 
-    record Event(String id, String name, String data) {
-
-        static final Event NONE = new Event("", "", "");
-
-        /** Returns a copy of this event that includes the given line of the stream. */
-        Event with(String line) {
-            if (line.startsWith("id:")) {
-                return new Event(line.substring(3), name, data);
-            }
-            if (line.startsWith("event:")) {
-                return new Event(id, line.substring(6), data);
-            }
-            return new Event(id, name, data + line.substring("data:".length()));
+    private void dispatch(String type, String data) {
+        if (type.equals("status")) {
+            statuses.add(data);
+        } else if (type.isEmpty()) {
+            JsonNode message = Api.JSON.readTree(data);
+            message.path("earlier").forEach(change -> events.add(new Event(false, change)));
+            events.add(new Event(message.at("/reset").asBoolean(), message));
         }
+    }
 
-        JsonNode json() {
-            return Api.JSON.readTree(data);
-        }
+    /** One state of a message. */
+    record Event(boolean reset, JsonNode json) {
 
         long version() {
-            return json().at("/version").asLong();
+            return Version.of(json.at("/version").asString()).revision();
         }
 
         long counter() {
-            return json().at("/value/counter").asLong();
+            return json.at("/value/counter").asLong();
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.DistributedSync;
 import io.distsync.FeedStatus;
 import io.distsync.SyncService;
-import io.distsync.sample.EventClient.Event;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.lang.reflect.InvocationTargetException;
@@ -34,25 +33,12 @@ class FeedStatusTest {
     private AtomicReference<FeedStatus> status;
 
     @Test
-    void statusChangesArePushed() throws Exception {
+    void stateHasTheStatusOfTheView() {
         Api api = new Api(port);
-        try (EventClient client = api.events()) {
-            assertThat(client.next().json().at("/status").asString()).isEqualTo("CURRENT");
+        assertThat(api.get("/api/state").json().at("/status").asString()).isEqualTo("CURRENT");
 
-            status.set(new FeedStatus.Stale(Instant.EPOCH));
-
-            Event stale = client.next();
-            assertThat(stale.name()).isEqualTo("status");
-            assertThat(stale.id()).isEmpty();
-            assertThat(stale.json().at("/status").asString()).isEqualTo("STALE");
-            assertThat(api.get("/api/state").json().at("/status").asString()).isEqualTo("STALE");
-
-            status.set(new FeedStatus.Resyncing(Instant.EPOCH));
-            assertThat(client.next().json().at("/status").asString()).isEqualTo("RESYNCING");
-
-            status.set(new FeedStatus.Current());
-            assertThat(client.next().json().at("/status").asString()).isEqualTo("CURRENT");
-        }
+        status.set(new FeedStatus.Stale(Instant.EPOCH));
+        assertThat(api.get("/api/state").json().at("/status").asString()).isEqualTo("STALE");
     }
 
     @TestConfiguration(proxyBeanMethods = false)

@@ -14,9 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.WebElement;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.context.SmartLifecycle;
 
 /** Tests the page in the locally installed browser. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=tester")
@@ -31,7 +33,8 @@ class LivePageTest {
     private int port;
 
     @Autowired
-    private EventStreams streams;
+    @Qualifier("syncStreams")
+    private SmartLifecycle streams;
 
     private Api api;
     private String tab;
@@ -246,10 +249,6 @@ class LivePageTest {
         browser.awaitText("feed", "current");
         browser.awaitText("counter", "20");
         browser.await(driver -> newest("text").equals("while away"));
-        assertThat(browser.consoleWarnings())
-                .allSatisfy(warning -> assertThat(warning)
-                        .containsAnyOf(
-                                "api/events - Failed to load resource: the server responded with a status of 503"));
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.distsync.registry.Registration;
 import io.distsync.registry.RegistrationOptions;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,10 +46,7 @@ class NodeLifecycleTest {
     private NodeLifecycle startLifecycle() {
         doReturn(pendingRegistration).when(registry).registerAsync(any(), any());
         NodeLifecycle lifecycle = new NodeLifecycle(
-                registry,
-                elections,
-                new SampleProperties("tester", "localhost", 10, Duration.ofSeconds(1)),
-                new MockEnvironment());
+                registry, elections, new SampleProperties("tester", "localhost"), new MockEnvironment());
         lifecycle.start();
         return lifecycle;
     }

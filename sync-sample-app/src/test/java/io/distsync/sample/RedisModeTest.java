@@ -31,7 +31,9 @@ class RedisModeTest {
             long before = apiOf(one).post("/api/state/increment").counter();
             assertThat(awaitCounter(stream, 1)).isEqualTo(before);
 
+            stream.awaitStatus("CURRENT");
             redis.kill();
+            stream.awaitStatus("STALE");
             awaitHealth(one, "DEGRADED");
             awaitHealth(other, "DEGRADED");
             assertThat(apiOf(other).get("/api/state").counter())
@@ -42,6 +44,7 @@ class RedisModeTest {
             awaitHealth(one, "UP");
             assertThat(apiOf(one).post("/api/state/increment?by=10").counter()).isEqualTo(11);
             assertThat(awaitCounter(stream, 11)).isEqualTo(11);
+            stream.awaitStatus("CURRENT");
             awaitHealth(other, "UP");
             assertThat(apiOf(other).post("/api/state/increment").counter()).isEqualTo(12);
             eventually().until(() -> apiOf(one).get("/api/state").counter() == 12);
@@ -68,8 +71,7 @@ class RedisModeTest {
     @Test
     void leadershipMovesWhenTheLeaderResignsOrStops() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
-                ConfigurableApplicationContext other = start(redis, "other");
-                EventClient stream = apiOf(other).events()) {
+                ConfigurableApplicationContext other = start(redis, "other")) {
             awaitLeader(other, "other");
             try (ConfigurableApplicationContext one = start(redis, "one")) {
                 awaitNodes(one, "one", "other");
@@ -89,13 +91,6 @@ class RedisModeTest {
             }
             awaitNodes(other, "other");
             awaitLeader(other, "other");
-            JsonNode event = stream.nextNodes().json();
-            while (event.at("/nodes").size() != 2) {
-                event = stream.nextNodes().json();
-            }
-            while (event.at("/nodes").size() != 1 || !leads(event.at("/nodes/0"))) {
-                event = stream.nextNodes().json();
-            }
         }
     }
 

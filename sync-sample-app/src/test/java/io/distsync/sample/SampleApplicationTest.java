@@ -26,12 +26,12 @@ class SampleApplicationTest {
 
     @Test
     void blankNodeNameIsGenerated() {
-        SampleProperties one = properties("", 10, Duration.ofSeconds(1));
-        SampleProperties other = properties(" ", 10, Duration.ofSeconds(1));
+        SampleProperties one = properties("");
+        SampleProperties other = properties(" ");
 
         assertThat(one.node()).matches("node-[0-9a-f]{4}");
         assertThat(other.node()).matches("node-[0-9a-f]{4}");
-        assertThat(properties("blue ", 10, Duration.ofSeconds(1)).node()).isEqualTo("blue");
+        assertThat(properties("blue ").node()).isEqualTo("blue");
     }
 
     @Test
@@ -61,14 +61,6 @@ class SampleApplicationTest {
                     .contains("Open http://localhost:"
                             + context.getEnvironment().getProperty("local.server.port") + " in a browser");
         }
-    }
-
-    @Test
-    void settingsOutOfRangeAreRejected() {
-        assertThatThrownBy(() -> properties("", 0, Duration.ofSeconds(1))).hasMessageContaining("sample.max-streams");
-        assertThatThrownBy(() -> properties("", 1, Duration.ZERO)).hasMessageContaining("sample.heartbeat");
-        assertThatThrownBy(() -> bind("sample.heartbeat", "1d"))
-                .hasRootCauseMessage("sample.heartbeat must be from 50ms to 5m, but is PT24H");
     }
 
     @Test
@@ -107,8 +99,8 @@ class SampleApplicationTest {
                 .bindOrCreate("sample", SampleProperties.class);
     }
 
-    private static SampleProperties properties(String node, int maxStreams, Duration heartbeat) {
-        return new SampleProperties(node, "localhost", maxStreams, heartbeat);
+    private static SampleProperties properties(String node) {
+        return new SampleProperties(node, "localhost");
     }
 
     private static ConfigurableApplicationContext start(String... arguments) {
