@@ -132,6 +132,7 @@ public final class SyncStream<T> {
 
     /** Without this method, a stream in the wrong place would silently become an empty JSON object. */
     @JsonValue
+    @SuppressWarnings("DoNotCallSuggester") // only Jackson calls it
     Object refuseJson() {
         throw new IllegalStateException(
                 "A SyncStream is not JSON. Return it from a controller method, in a context that"

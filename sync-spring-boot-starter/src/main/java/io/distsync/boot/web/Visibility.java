@@ -21,7 +21,7 @@ final class Visibility {
         this.stream = stream;
         this.stateKey = stateKey;
         String prefix = stream.source().prefix();
-        long kind = (prefix == null ? 0 : 1) + (stream.isFiltered() ? 2 : 0);
+        int kind = (prefix == null ? 0 : 1) + (stream.isFiltered() ? 2 : 0);
         this.identity = XxHash64.hash(
                 prefix == null ? stateKey : prefix,
                 XxHash64.hash(stream.source().topic().name(), kind));

@@ -21,7 +21,6 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,6 @@ import tools.jackson.databind.json.JsonMapper;
 class StreamProtocolTest {
 
     private static final Topic<String> TOPIC = Topic.of("users", String.class).withRetention(Retention.changes(256));
-    private static final BiPredicate<String, String> PUBLIC = (key, value) -> !value.equals("hidden");
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final Node one = new Node(store);
@@ -55,6 +53,10 @@ class StreamProtocolTest {
         Wire wire = new Wire(stream, tab);
         wire.drain();
         return wire;
+    }
+
+    private static boolean isPublic(String key, String value) {
+        return !value.equals("hidden");
     }
 
     private void fill(int entries) {
@@ -117,8 +119,8 @@ class StreamProtocolTest {
     @Test
     void currentIdNeedsNeitherTheLogNorAMessage() {
         map.put("a", "1");
-        connect(SyncStream.of(map).filter(PUBLIC));
-        connect(SyncStream.of(otherMap).filter(PUBLIC));
+        connect(SyncStream.of(map).filter(StreamProtocolTest::isPublic));
+        connect(SyncStream.of(otherMap).filter(StreamProtocolTest::isPublic));
 
         assertThat(tab.messages()).containsExactly("reset a=1");
         assertThat(other.reads).hasValue(0);
@@ -242,7 +244,7 @@ class StreamProtocolTest {
     void filterSendsNoRejectedKey() {
         map.put("a", "1");
         map.put("secret1", "hidden");
-        Wire wire = connect(SyncStream.of(map).filter(PUBLIC));
+        Wire wire = connect(SyncStream.of(map).filter(StreamProtocolTest::isPublic));
         map.put("secret2", "hidden");
         map.remove("secret1");
         map.put("a", "hidden");
@@ -250,7 +252,7 @@ class StreamProtocolTest {
         wire.drain();
         map.remove("secret2");
         map.put("b", "2");
-        connect(SyncStream.of(otherMap).filter(PUBLIC));
+        connect(SyncStream.of(otherMap).filter(StreamProtocolTest::isPublic));
 
         assertThat(tab.messages()).containsExactly("reset a=1", "-a", "b=2");
         assertThat(tab.text()).doesNotContain("secret", "hidden");
@@ -261,10 +263,10 @@ class StreamProtocolTest {
         map.put("a", "1");
         map.put("b", "2");
         map.put("secret", "hidden");
-        connect(SyncStream.of(map).filter(PUBLIC));
+        connect(SyncStream.of(map).filter(StreamProtocolTest::isPublic));
         map.put("a", "hidden");
         map.remove("secret");
-        connect(SyncStream.of(otherMap).filter(PUBLIC));
+        connect(SyncStream.of(otherMap).filter(StreamProtocolTest::isPublic));
 
         assertThat(tab.messages()).containsExactly("reset a=1 b=2", "reset b=2");
         assertThat(tab.text()).doesNotContain("secret");
@@ -273,7 +275,7 @@ class StreamProtocolTest {
     @Test
     void rejectedStateLooksAbsent() {
         map.put("a", "hidden");
-        Wire wire = connect(SyncStream.ofEntry(map, "a").filter(PUBLIC));
+        Wire wire = connect(SyncStream.ofEntry(map, "a").filter(StreamProtocolTest::isPublic));
         assertThat(tab.text()).contains("\"present\":false,\"version\":\"absent\",\"value\":null");
         map.put("a", "1");
         map.put("a", "hidden");
@@ -331,7 +333,7 @@ class StreamProtocolTest {
         List<Wire> wires = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             tabs.add(new Tab());
-            wires.add(new Wire(SyncStream.of(otherMap).filter(PUBLIC), tabs.get(i)));
+            wires.add(new Wire(SyncStream.of(otherMap).filter(StreamProtocolTest::isPublic), tabs.get(i)));
             wires.get(i).drain();
         }
         for (int i = 0; i < 300; i++) {
