@@ -170,7 +170,7 @@ class BusyMapTest {
         });
         MapRecorder<String> withOwnLoad = new MapRecorder<>() {
             @Override
-            public void onState(FeedState state) {
+            public synchronized void onState(FeedState state) {
                 gate.pass();
             }
         };
