@@ -69,6 +69,10 @@ final class ElectionTopic {
     private Scheduler.@Nullable Cancellable backoffTimer;
     private long commitCount;
     private boolean awaitingSnapshot;
+
+    /** A reload can show commits that the store then loses. The replica reports no reset if it has never received them. */
+    private boolean includesLostChanges;
+
     private boolean rejectionLogged;
     private boolean stopped;
 
@@ -147,7 +151,7 @@ final class ElectionTopic {
             return;
         }
         Version known = succession.head();
-        if (polledHead.isNewerThan(known)) {
+        if (includesLostChanges || polledHead.isNewerThan(known)) {
             reload();
             return;
         }
@@ -166,6 +170,7 @@ final class ElectionTopic {
         read(() -> map.readAllAsync(""), page -> {
             polledHead = page.head();
             requiredHead = polledHead;
+            includesLostChanges = false;
             succession.replace(page.entries(), polledHead, runtime.time().nanos());
             onChange.run();
         });
@@ -203,6 +208,7 @@ final class ElectionTopic {
         @Override
         public void onChanges(List<MapChange<StoredCandidate>> changes) {
             mailbox.post(() -> {
+                includesLostChanges |= succession.isRewoundBy(changes);
                 succession.apply(changes, runtime.time().nanos());
                 if (changes.stream().anyMatch(ElectionTopic::removesLeader)) {
                     endBackoff(); // An undecodable leader entry may have caused the back-off.

@@ -83,6 +83,12 @@ final class Succession {
         }
     }
 
+    /** Returns whether a commit reuses a known revision in a later epoch. The known entries then include lost changes. */
+    boolean isRewoundBy(List<MapChange<StoredCandidate>> changes) {
+        Version first = changes.get(0).versioned().version();
+        return first.isNewerThan(head) && first.revision() <= head.revision();
+    }
+
     /** Applies the changes of a commit, skipping changes that are already known. */
     void apply(List<MapChange<StoredCandidate>> changes, long now) {
         for (MapChange<StoredCandidate> change : changes) {

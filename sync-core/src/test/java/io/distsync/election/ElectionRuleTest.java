@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,17 @@ class ElectionRuleTest {
                 List.of(written(key, new Versioned<>(candidate.member(), candidate.version(), true))),
                 candidate.seenAt()));
         return succession;
+    }
+
+    @Test
+    void aKnownRevisionInALaterEpochRevealsARewind() {
+        Entry leader = candidate("a", 5, 0);
+        Succession succession = succession(leader);
+
+        assertThat(Stream.of(version(5), version(6), new Version(2, 6, 1), new Version(2, 5, 1), new Version(2, 4, 1)))
+                .map(next ->
+                        succession.isRewoundBy(List.of(written("any", new Versioned<>(leader.member(), next, true)))))
+                .containsExactly(false, false, false, true, true);
     }
 
     private static MapChange<StoredCandidate> written(String key, Versioned<StoredCandidate> stored) {
