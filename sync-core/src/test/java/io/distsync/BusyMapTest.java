@@ -2,6 +2,7 @@ package io.distsync;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
@@ -18,7 +19,10 @@ import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.LoadProgress;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -33,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,6 +200,58 @@ class BusyMapTest {
     }
 
     @Test
+    @DisplayName("F37: a listener has loaded only after the changes that queued up behind its first entries")
+    void listenerHasLoadedAfterItsBacklog() {
+        Gate first = new Gate();
+        Gate last = new Gate();
+        AtomicReference<LoadProgress> progress = new AtomicReference<>();
+        final class Slow implements MapListener<String>, FirstLoad.NonBlockingListener {
+            @Override
+            public void registered(FirstLoad load, LoadProgress delivery) {
+                progress.set(delivery);
+            }
+
+            @Override
+            public void onChanges(List<MapChange<String>> changes) {
+                (changes.get(0).key().equals("last") ? last : first).pass();
+            }
+        }
+        map.follow(Scope.entries(), Version.ABSENT, new Slow());
+        first.awaitArrival();
+        writer.put("key0", "later");
+        writer.put("last", "later");
+
+        first.open();
+        last.awaitArrival();
+        assertThat(progress).hasValueMatching(delivery -> !delivery.isDone());
+        last.open();
+
+        eventually().untilAsserted(() -> assertThat(progress).hasValueMatching(LoadProgress::isDone));
+    }
+
+    @Test
+    @DisplayName("F36: the limit applies to the views of a node together, and a closed view leaves room")
+    void limitAppliesToAllViewsTogether() {
+        MemoryBudget.of(backend).setViewLimit(1_600_000);
+        SyncMap<String> second = node.map(TOPIC.withName("second"));
+        SyncMap<String> small = node.map(TOPIC.withName("small"));
+        IntStream.range(0, ENTRIES).forEach(i -> second.put("key" + i, "first"));
+        small.put("key", "first");
+        MapReplica<String> loaded = map.replica();
+
+        try (MapReplica<String> refused = second.replica()) {
+            assertThatThrownBy(refused::size)
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("other views");
+        }
+        assertThat(loaded.size()).isEqualTo(ENTRIES);
+        assertThat(small.replica().size()).isOne();
+        loaded.close();
+
+        assertThat(second.replica().size()).isEqualTo(ENTRIES);
+    }
+
+    @Test
     @DisplayName("F32: replicas and lambdas share one load, whenever they start")
     void replicasAndLambdasShareOneLoad() {
         List<Copy> copies = new ArrayList<>();
@@ -309,7 +366,7 @@ class BusyMapTest {
         @Override
         protected Runnable attach(String topic, Scope scope, Follower follower) {
             followers.add(follower);
-            var feed = store.follow(topic, writer.read(Selection.none()).head(), Scope.log(), new ChangeListener() {
+            var feed = store.follow(topic, headOf(topic), Scope.log(), new ChangeListener() {
                 @Override
                 public void onChanges(List<Change> changes) {
                     if (!dropsCommits) {
@@ -331,6 +388,10 @@ class BusyMapTest {
                 follower.start();
             }
             return feed::close;
+        }
+
+        private Version headOf(String topic) {
+            return Nodes.join(store.read(topic, Selection.none())).head();
         }
 
         @Override

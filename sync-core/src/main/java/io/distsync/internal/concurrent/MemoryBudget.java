@@ -29,6 +29,7 @@ public final class MemoryBudget {
     }
 
     private final AtomicLong used = new AtomicLong();
+    private final AtomicLong viewBytes = new AtomicLong();
     private final AtomicLong delayedReads = new AtomicLong();
     private final Set<Backlog> backlogs = new LinkedHashSet<>();
     private volatile long limit =
@@ -57,14 +58,19 @@ public final class MemoryBudget {
         limit = bytes;
     }
 
-    /** Returns the size beyond which the view of a map is refused. The entries of views do not count against the budget. */
+    /** Returns the size that the views of the node may take together. The entries of views do not count against the budget. */
     public long viewLimit() {
         return viewLimit;
     }
 
-    /** Replaces the limit of a view, so that a test can exceed it with few entries. */
+    /** Replaces the limit of the views, so that a test can exceed it with few entries. */
     public void setViewLimit(long bytes) {
         viewLimit = bytes;
+    }
+
+    /** Adds to the estimated size of all views, and returns the sum. */
+    public long addViewBytes(long bytes) {
+        return bytes == 0 ? viewBytes.get() : viewBytes.addAndGet(bytes);
     }
 
     public long used() {

@@ -60,6 +60,7 @@ final class ListenerCursor<E> {
     private final Queue<E> pending; // precedes the next item of the buffer
     private @Nullable Version position;
     private @Nullable Start<E> start; // until the listener has a position
+    private @Nullable Version expected; // until the position has reached it
     private volatile @Nullable LogReplay replay;
     private List<E> statusAfterReplay = List.of();
 
@@ -107,6 +108,7 @@ final class ListenerCursor<E> {
             if (item != null) {
                 position = source.positionAfter(item, position);
                 start = position == null ? start : null;
+                expect(expected);
                 return item;
             }
         }
@@ -129,25 +131,37 @@ final class ListenerCursor<E> {
 
     private void reset() {
         start = null;
+        expected = null;
         pending.addAll(source.reset(cursor, Objects.requireNonNullElse(position, Version.ABSENT)));
     }
 
     /** Returns false while the replay waits for the store. */
     private boolean continueReplay(LogReplay running) {
         List<Change> commit = running.poll();
-        if (commit != null) {
+        boolean missesExpected = expected != null
+                && (commit == null ? running.isComplete() : Commits.end(commit).isNewerThan(expected));
+        if (missesExpected || running.hasFailed()) {
+            replay = null;
+            reset();
+        } else if (commit != null) {
             pending.addAll(source.itemsOf(commit));
             position = Commits.end(commit);
+            expect(expected);
         } else if (running.isComplete()) {
             replay = null;
             pending.addAll(statusAfterReplay);
-        } else if (running.hasFailed()) {
-            replay = null;
-            reset();
         } else {
             return false;
         }
         return true;
+    }
+
+    /**
+     * Reports that the listener relies on the changes up to a position, because its snapshot shows or omits their entries. If the
+     * store has lost them, the log continues the listener with other changes, so it must be reset.
+     */
+    void expect(@Nullable Version end) {
+        expected = end == null || (position != null && position.link() == end.link()) ? null : end;
     }
 
     /** Reports that the listener has discarded a snapshot, so that the log cannot continue its position before the next one. */

@@ -153,7 +153,7 @@ final class Load<V> {
     }
 
     private MapItem.Entries<V> contents(List<MapItem.Stored<V>> stored) {
-        return new MapItem.Entries<>(stored, Set.copyOf(undecodable), Map.copyOf(missing), errors);
+        return new MapItem.Entries<>(stored, Set.copyOf(undecodable), Map.copyOf(missing), errors, position);
     }
 
     Version position() {

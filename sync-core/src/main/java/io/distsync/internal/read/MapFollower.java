@@ -266,6 +266,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
         if (load != null) {
             load.abandon();
             load = null;
+            size.release();
         }
     }
 
@@ -334,6 +335,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
     private synchronized void releaseLoad() {
         if (load != null && load.isComplete()) {
             load = null;
+            size.release();
         }
     }
 
@@ -367,6 +369,7 @@ final class MapFollower<V> implements MergingListener, ListenerCursor.Source<Map
             }
             closed = true;
             ended = true;
+            size.release();
         }
         unsubscribe();
         firstLoad.close();

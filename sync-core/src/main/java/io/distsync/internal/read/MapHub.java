@@ -168,7 +168,8 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
             errors.keySet().retainAll(undecodable);
             snapshot = MapItem.Snapshot.of(
                     state.feedPosition(),
-                    new MapItem.Entries<>(stored, undecodable, Map.of(), List.copyOf(errors.values())));
+                    new MapItem.Entries<>(
+                            stored, undecodable, Map.of(), List.copyOf(errors.values()), state.feedPosition()));
             cachedSnapshot = new WeakReference<>(snapshot);
         }
         return snapshot;

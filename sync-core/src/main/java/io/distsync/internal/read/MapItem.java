@@ -45,12 +45,14 @@ sealed interface MapItem<V> {
      * @param undecodableKeys the keys of the entries that exist but are missing from the list
      * @param missingSince the versions of the changes during the load that have removed an entry or made it undecodable
      * @param errors some of the decoding failures
+     * @param end the position at which the load was complete. No entry is newer
      */
     record Entries<V>(
             List<Stored<V>> stored,
             Set<String> undecodableKeys,
             Map<String, Version> missingSince,
-            List<Throwable> errors) {}
+            List<Throwable> errors,
+            Version end) {}
 
     /** The entries of a snapshot, which may still be loading. Any thread may read them. */
     final class Contents<V> {
@@ -153,7 +155,7 @@ sealed interface MapItem<V> {
         }
     }
 
-    /** @param precedesSnapshot whether a snapshot follows; otherwise the changes continue after {@code to} */
+    /** A gap. Unless a snapshot follows, the changes continue after {@code to}. */
     record Reset<V>(Version from, Version to, ResetCause cause, boolean precedesSnapshot) implements MapItem<V> {
 
         @Override

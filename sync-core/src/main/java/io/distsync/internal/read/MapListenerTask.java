@@ -34,6 +34,7 @@ final class MapListenerTask<V> extends ListenerTask {
 
     private volatile boolean mayKeepRemovedEntries;
     private MapItem.@Nullable Snapshot<V> awaited;
+    private @Nullable CatchUp catchUp; // from the first contents until the listener counts as loaded
     private boolean skipsChanges;
     private boolean mustReportReset;
     private FeedState state = FeedState.RESYNCING;
@@ -61,7 +62,7 @@ final class MapListenerTask<V> extends ListenerTask {
         MapListenerForm form = MapListenerForm.of(listener);
         boolean hasSnapshots = !(scope instanceof Scope.Log);
         this.delivered = hasSnapshots && !form.takesSnapshots() ? new DeliveredEntries<>(format) : null;
-        this.mustReportReset = !hasSnapshots && !form.takesResets();
+        this.mustReportReset = !form.takesResets() && !(hasSnapshots && form.takesSnapshots());
         if (delivered != null && !after.isAbsent()) {
             if (scope instanceof Scope.Keys keys) {
                 delivered.assume(keys.keys());
@@ -106,9 +107,13 @@ final class MapListenerTask<V> extends ListenerTask {
             state = next.state();
             deliverSignal(() -> listener.onState(next.state()));
         } else if (item instanceof MapItem.Loaded) {
-            markLoaded();
+            catchUp = isDone() || catchUp != null ? catchUp : new CatchUp();
         } else if (item instanceof MapItem.Refused<V> refused) {
             report(refused.reason());
+        }
+        if (catchUp != null && (item != null || cursor.lag() == 0) && catchUp.isOverAt(cursor.lag())) {
+            catchUp = null;
+            markLoaded();
         }
         return item != null || flushed;
     }
@@ -138,9 +143,16 @@ final class MapListenerTask<V> extends ListenerTask {
                     reset.cause() == ResetCause.LATE_START
                             ? "It asks for later changes only, and receives none of these"
                             : "It receives those whose entries are still stored");
-        } else if (mustReportReset || reset.cause() == ResetCause.LATE_START) {
-            mustReportReset = false;
+        } else if (reset.cause() == ResetCause.LATE_START || (mustReportReset && delivered == null)) {
+            mustReportReset &= delivered != null;
             reportMissedChanges(reset.from(), reset.to(), reset.cause());
+        } else if (mustReportReset && reset.cause() == ResetCause.OVERFLOW) {
+            mustReportReset = false;
+            reportMissedChanges(
+                    reset.from(),
+                    reset.to(),
+                    reset.cause().description(),
+                    "It receives the last value of each changed entry");
         }
         if (earlier != null && delivered != null && !earlier.areAmong(delivered, reset.from())) {
             mayKeepRemovedEntries = true;
@@ -167,6 +179,7 @@ final class MapListenerTask<V> extends ListenerTask {
             }
             return;
         }
+        cursor.expect(entries.end());
         entries.errors().forEach(this::report);
         if (delivered == null) {
             deliver(Map.of(), () -> listener.onSnapshot(inKeyOrder(entries), head));

@@ -122,6 +122,7 @@ final class Replica<T> implements MergingListener, LocalView {
         Subscription toClose;
         synchronized (this) {
             firstLoad.close();
+            size.release();
             onState(FeedState.STALE);
             closed = true;
             toClose = subscription;
