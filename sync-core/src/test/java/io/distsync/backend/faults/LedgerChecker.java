@@ -130,7 +130,9 @@ final class LedgerChecker {
                 if (!reset.from().equals(last)) {
                     violations.accept(Guarantee.NO_SILENT_GAP, recorder.name() + ": " + reset + " after " + last);
                 }
-                if (!impact.resetsAllowed()) {
+                // A listener that registers before its node has reached the store starts with a reset (F31).
+                boolean isFirstCall = mayJump && last.isAbsent();
+                if (!impact.resetsAllowed() && !isFirstCall) {
                     violations.accept(
                             Guarantee.NO_SILENT_GAP, recorder.name() + ": " + reset + " though nothing was lost");
                 }
