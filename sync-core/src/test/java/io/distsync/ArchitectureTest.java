@@ -31,6 +31,7 @@ import io.distsync.event.WrongVersionException;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.read.TopicViews;
+import io.distsync.internal.read.ViewReader;
 import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
@@ -137,7 +138,7 @@ class ArchitectureTest {
             .and()
             .areTopLevelClasses()
             .and()
-            .doNotBelongToAnyOf(TopicCalls.class, TopicViews.class)
+            .doNotBelongToAnyOf(TopicCalls.class, TopicViews.class, ViewReader.class) // A stream pulls from a reader.
             .should()
             .bePackagePrivate()
             .because("their rules for threads hold only if all calls pass through the entry");

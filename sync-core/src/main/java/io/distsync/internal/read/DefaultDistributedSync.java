@@ -178,7 +178,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     private ViewReader<T> newReader() {
         requireOpen();
-        ViewReader<T> reader = replica.mapListeners().newReader(replica, readers::remove);
+        ViewReader<T> reader = new ViewReader<>(replica, context, readers::remove);
         readers.add(reader);
         if (closedAt != null) {
             reader.onHandleClosed();

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A handle on the entries of a {@link Replica}. It owns the listeners that were added through it. */
-final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, FirstLoad.Holder {
+final class DefaultMapReplica<V> implements ViewReader.MapSource<V>, ListenerHolder, FirstLoad.Holder {
 
     private final Replica<V> replica;
     private final ServiceContext context;
@@ -108,8 +108,9 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder, First
         return task;
     }
 
-    ViewReader<V> newReader() {
-        ViewReader<V> reader = replica.mapListeners().newReader(replica, readers::remove);
+    @Override
+    public ViewReader<V> newReader() {
+        ViewReader<V> reader = new ViewReader<>(replica, context, readers::remove);
         readers.add(reader);
         if (closedAt != null) {
             reader.onHandleClosed();

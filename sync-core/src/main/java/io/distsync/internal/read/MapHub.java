@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +71,12 @@ final class MapHub<T> implements ListenerCursor.Source<MapItem<T>> {
         }
     }
 
-    ViewReader<T> newReader(Replica<T> replica, Consumer<ViewReader<T>> onClose) {
-        return new ViewReader<>(replica, replica.stateListeners().key(), state, format, context, onClose);
+    ReplicaState<T> state() {
+        return state;
+    }
+
+    TopicFormat<T> format() {
+        return format;
     }
 
     /** Adds a task that reads the items after this call through the returned cursor. */

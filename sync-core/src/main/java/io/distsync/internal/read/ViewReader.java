@@ -2,6 +2,7 @@ package io.distsync.internal.read;
 
 import io.distsync.DistributedSync;
 import io.distsync.MapChange;
+import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
@@ -61,6 +62,12 @@ public final class ViewReader<T> {
         }
     }
 
+    /** A replica that the service has opened. */
+    interface MapSource<T> extends MapReplica<T> {
+
+        ViewReader<T> newReader();
+    }
+
     private final Object lock;
     private final String key;
     private final ReplicaState<T> state;
@@ -84,18 +91,12 @@ public final class ViewReader<T> {
     private long itemsOfContents;
     private boolean hasGap;
 
-    ViewReader(
-            Replica<T> replica,
-            String key,
-            ReplicaState<T> state,
-            TopicFormat<T> format,
-            ServiceContext context,
-            Consumer<ViewReader<T>> onClose) {
+    ViewReader(Replica<T> replica, ServiceContext context, Consumer<ViewReader<T>> onClose) {
         this.lock = replica;
         this.replica = replica;
-        this.key = key;
-        this.state = state;
-        this.format = format;
+        this.key = replica.stateListeners().key();
+        this.state = replica.mapListeners().state();
+        this.format = replica.mapListeners().format();
         this.context = context;
         this.onClose = onClose;
         this.task = new SerialTask(context.dispatcher(), context.shutdownGrace()) {
@@ -124,7 +125,7 @@ public final class ViewReader<T> {
 
     /** Opens a reader of the entries whose keys begin with the prefix. */
     public static <T> ViewReader<T> ofMap(SyncMap<T> map, String prefix) {
-        if (!(map.replica() instanceof DefaultMapReplica<T> handle)) {
+        if (!(map.replica() instanceof MapSource<T> handle)) {
             throw foreign(map);
         }
         ViewReader<T> reader = handle.newReader();
