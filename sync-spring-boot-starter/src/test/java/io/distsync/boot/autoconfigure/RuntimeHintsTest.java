@@ -27,6 +27,7 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.lettuce.core.RedisClient;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -155,6 +157,8 @@ class RuntimeHintsTest {
                         "JobTarget org.springframework.util.ClassUtils.hasMethod",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
+                        // The values of a stream: state types, or types that the application registers.
+                        "SyncStreamAutoConfiguration tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         // Strings, lists and maps.
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsString",
@@ -330,10 +334,19 @@ class RuntimeHintsTest {
                         .filter(type -> type.isRecord() && !Modifier.isPrivate(type.getModifiers())))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(type -> assertThat(type.getDeclaredConstructors())
-                        .filteredOn(constructor -> constructor.getParameterCount() == type.getRecordComponents().length)
+                        .filteredOn(RuntimeHintsTest::binds)
                         .isNotEmpty()
                         .allSatisfy(constructor -> assertThat(reflection().onConstructorInvocation(constructor))
                                 .accepts(hints)));
+    }
+
+    /** Spring Boot binds with the annotated constructor, or else with the canonical one. */
+    private static boolean binds(Constructor<?> constructor) {
+        Class<?> type = constructor.getDeclaringClass();
+        return Arrays.stream(type.getDeclaredConstructors())
+                        .anyMatch(any -> any.isAnnotationPresent(ConstructorBinding.class))
+                ? constructor.isAnnotationPresent(ConstructorBinding.class)
+                : constructor.getParameterCount() == type.getRecordComponents().length;
     }
 
     @Test

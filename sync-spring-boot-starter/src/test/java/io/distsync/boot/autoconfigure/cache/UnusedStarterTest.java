@@ -2,12 +2,14 @@ package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.internal.load.GatedAvailability;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
 
 /** Starts applications with and without the jars of the starter, and compares their beans, caches and health. */
 @ServerTest
@@ -64,9 +66,16 @@ class UnusedStarterTest {
                 .containsEntry("health", "UP");
     }
 
-    /** Asserts that the starter only adds its own beans and health indicator, and returns the common facts. */
+    /**
+     * Asserts that the starter only adds its own beans and health indicator, and returns the common facts. The one bean that it replaces
+     * is the availability, whose subclass waits for first loads.
+     */
     private static Map<String, String> compare(String libraries, String... arguments) throws Exception {
-        Map<String, String> without = describe(libraries, arguments);
+        Map<String, String> without = new HashMap<>(describe(libraries, arguments));
+        without.replace(
+                "bean applicationAvailability",
+                ApplicationAvailabilityBean.class.getName(),
+                GatedAvailability.class.getName());
         Map<String, String> with = describe(libraries + "|" + IsolatedClassPath.STARTER, arguments);
 
         assertThat(with).containsAllEntriesOf(without).containsEntry("health sync", "UP");
