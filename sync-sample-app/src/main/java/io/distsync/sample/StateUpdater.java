@@ -1,5 +1,6 @@
 package io.distsync.sample;
 
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Versioned;
 import org.slf4j.Logger;
@@ -12,21 +13,23 @@ final class StateUpdater {
 
     private static final Logger log = LoggerFactory.getLogger(StateUpdater.class);
 
+    private final DistributedSync<AppState> state;
     private final SyncService sync;
 
-    StateUpdater(SyncService sync) {
+    StateUpdater(DistributedSync<AppState> state, SyncService sync) {
+        this.state = state;
         this.sync = sync;
     }
 
     /** Adds to the counter atomically across all nodes. */
     Versioned<AppState> increment(long by) {
         log.debug("Adding {} to the counter", by);
-        return sync.optimisticUpdate(AppState.class, state -> state.plus(by));
+        return state.update(current -> current.plus(by));
     }
 
     /** Replaces the state unconditionally. */
-    Versioned<AppState> send(AppState state) {
-        return sync.send(AppState.class, state);
+    Versioned<AppState> send(AppState next) {
+        return state.put(next);
     }
 
     /** Deletes the state and returns whether it existed. */
