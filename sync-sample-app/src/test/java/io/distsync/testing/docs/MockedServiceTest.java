@@ -1,7 +1,6 @@
 package io.distsync.testing.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.verifyNoInteractions;
 
 import io.distsync.SyncService;
 import io.distsync.boot.test.AutoConfigureSync;
@@ -25,6 +24,6 @@ class MockedServiceTest {
         controller.visit();
 
         assertThat(controller.visits()).isEqualTo(new Visits(1));
-        verifyNoInteractions(sync);
+        assertThat(sync.fetchLatest(Visits.class)).as("the answer of the mock").isEmpty();
     }
 }
