@@ -26,6 +26,7 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
+import io.distsync.boot.web.SyncStreamProperties;
 import io.lettuce.core.RedisClient;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
@@ -109,6 +110,7 @@ class RuntimeHintsTest {
                             "management.endpoints.web.exposure.include=*")
                     .applyTo(context);
             context.register(Application.class, EndpointAutoConfiguration.class, WebEndpointAutoConfiguration.class);
+            context.register(PropertiesOfWebApplications.class);
             context.register(Configurations.getClasses(AutoConfigurations.of(CODE.stream()
                     .filter(type -> type.isAnnotatedWith(AutoConfiguration.class))
                     .map(JavaClass::reflect)
@@ -119,6 +121,10 @@ class RuntimeHintsTest {
         }
         hints = generation.getRuntimeHints();
     }
+
+    /** The context of this test is no web application, so the auto-configuration of streams does not apply. */
+    @EnableConfigurationProperties(SyncStreamProperties.class)
+    static class PropertiesOfWebApplications {}
 
     /** Uses reflection, because Spring Framework 7.1 has renamed the type that generates names. */
     static DefaultGenerationContext newGenerationContext(GeneratedFiles files) throws ReflectiveOperationException {
