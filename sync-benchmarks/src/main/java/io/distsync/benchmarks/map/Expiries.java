@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What a lambda on another node receives when all entries of a map expire together.
+ * The removals that a lambda on another node receives when all entries of a map expire together.
  *
  * @param entries the number of entries
  * @param expired the number of removals with the cause {@code EXPIRED}

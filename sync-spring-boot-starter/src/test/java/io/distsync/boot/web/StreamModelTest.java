@@ -66,7 +66,7 @@ class StreamModelTest {
         private final int bulk;
         private final Tab tab = new Tab(this::check);
 
-        /** What the page must show after each commit. The values are unique, so each write changes the page. */
+        /** The expected page after each commit. The values are unique, so each write changes the page. */
         private final List<Map<String, String>> history = new ArrayList<>(List.of(Map.of()));
 
         private final Map<Version, Integer> commitOf = new HashMap<>(Map.of(Version.ABSENT, 0));
