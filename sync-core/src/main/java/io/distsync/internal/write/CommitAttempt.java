@@ -186,7 +186,7 @@ final class CommitAttempt<T> {
         return planner.commitOf(planned, keepsTurn);
     }
 
-    /** Sends the commit once, within a span if tracing is on. */
+    /** Sends the commit once. With tracing, the step completes after its span has ended. */
     private CompletableFuture<CommitResult> send(Commit planned) {
         lock.recordProgress();
         if (!client.isTraced()) {
@@ -196,8 +196,8 @@ final class CommitAttempt<T> {
                 .tracing()
                 .commit(client.givenName(), batch.get(0).span(), batch.size());
         CompletableFuture<CommitResult> reply = client.commit(planned);
-        var unused = reply.whenComplete((result, failure) -> span.end(SpanOutcomes.ofCommit(result), failure));
-        return reply;
+        return reply.whenComplete((result, failure) -> span.end(SpanOutcomes.ofCommit(result), failure))
+                .exceptionallyCompose(failure -> reply); // A failure of the span does not replace the reply.
     }
 
     // --- finishing a step -------------------------------------------------------------------------------------------
