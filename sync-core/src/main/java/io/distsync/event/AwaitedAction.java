@@ -1,48 +1,206 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for an asynchronous effect on the owner's thread, so that it has the order and the retries of a blocking one. */
-record AwaitedAction<E>(EventHandler.AsyncAction<E> action, Duration limit, Scheduler timer)
-        implements EventHandler.Action<E> {
+/**
+ * Waits for an asynchronous effect on the owner's thread, so that it has the checkpoints and the retries of a blocking one. With a
+ * concurrency above 1, it meanwhile starts the effects of the following events. Their outcomes count when the checkpoint reaches them.
+ */
+final class AwaitedAction<E> implements EventHandler.Action<E> {
+
+    /* Threads. Only the projector uses the fields, and the runs of successive terms do not overlap. Stages release `completions`. */
 
     private static final Logger log = LoggerFactory.getLogger(AwaitedAction.class);
 
-    AwaitedAction {
-        Objects.requireNonNull(action, "action");
+    /** Stands for an event that the filter ignores. */
+    private static final CompletableFuture<?> IGNORED = CompletableFuture.completedFuture(null);
+
+    private final EventHandler.AsyncAction<E> action;
+    private final Duration limit;
+    private final int concurrency;
+    private final Scheduler timer;
+    private final Semaphore completions = new Semaphore(0);
+
+    /** The effects whose outcome has not been counted yet, by the position of their event. */
+    private final Map<Version, Effect> started = new HashMap<>();
+
+    private @Nullable Tenure<E> tenure;
+    private Collection<List<StoredEvent>> following = List.of();
+
+    /** @param outcome completes with the stage or at its time limit. Completing it in another way cancels the stage */
+    private record Effect(String stream, CompletableFuture<?> outcome) {
+
+        boolean hasSucceeded() {
+            return outcome.isDone() && !outcome.isCompletedExceptionally();
+        }
+    }
+
+    AwaitedAction(EventHandler.AsyncAction<E> action, EventHandlerOptions options, Scheduler timer) {
+        this.action = action;
+        this.limit = options.stageLimit();
+        this.concurrency = options.concurrency();
+        this.timer = timer;
+    }
+
+    /** Sets the live view of the events that follow the current one, each in a list of its own. */
+    void lookAheadIn(Collection<List<StoredEvent>> events, Tenure<E> owner) {
+        following = events;
+        tenure = owner;
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void handle(RecordedEvent<E> event, FencingToken token) throws Exception {
-        CompletableFuture<?> effect = Objects.requireNonNull(
-                        action.handle(event, token), "the handler returned null instead of a future")
-                .toCompletableFuture();
-        CompletableFuture<?> limited = effect.copy();
+        Tenure<E> owner = Objects.requireNonNull(tenure);
+        Effect known = started.get(event.position());
+        if (known == null || known.outcome() == IGNORED) {
+            // The retry of a parked event can meet a later event of its stream, and the successor of an erased event
+            // can meet that one.
+            await(() -> started.values().stream()
+                    .noneMatch(other -> other.stream().equals(event.stream())
+                            && !other.outcome().isDone()));
+            owner.requireValid();
+            started.put(event.position(), new Effect(event.stream(), start(event, token)));
+        }
+        CompletableFuture<?> outcome =
+                Objects.requireNonNull(started.get(event.position())).outcome();
+        TimeSource time = owner.definition().events().topic().time();
+        long staleNanos =
+                time.nanos() + Projector.POLL_INTERVAL.toNanos(); // The following events may have been erased by then.
+        await(() -> {
+            if (!outcome.isCompletedExceptionally() && time.nanos() - staleNanos < 0) {
+                startFollowing(event, owner);
+            }
+            return outcome.isDone();
+        });
+        started.remove(event.position());
+        try {
+            outcome.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    /** Starts each of the next events whose stream has no earlier event that is in flight or has failed. */
+    private void startFollowing(RecordedEvent<E> current, Tenure<E> owner) {
+        Set<String> busy = new HashSet<>(Set.of(current.stream()));
+        started.entrySet()
+                .removeIf(each ->
+                        each.getValue().outcome().isDone() && current.position().isNewerThan(each.getKey()));
+        for (Effect effect : started.values()) {
+            if (!effect.hasSucceeded()) {
+                busy.add(effect.stream());
+            }
+        }
+        Iterator<List<StoredEvent>> events = following.iterator();
+        for (int i = 1; i < concurrency && started.size() < concurrency && events.hasNext(); i++) {
+            StoredEvent next = events.next().get(0);
+            if (!started.containsKey(next.position()) && busy.add(next.stream())) {
+                if (owner.isEnding() || owner.control().hasChangedCommands()) {
+                    return;
+                }
+                started.put(next.position(), new Effect(next.stream(), start(next, owner)));
+            }
+        }
+    }
+
+    private CompletableFuture<?> start(StoredEvent event, Tenure<E> owner) {
+        ProjectionDefinition<E> definition = owner.definition();
+        List<RecordedEvent<E>> accepted;
+        try {
+            accepted = definition
+                    .events()
+                    .decode(List.of(event), definition.options().filter());
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return accepted.isEmpty() ? IGNORED : start(accepted.get(0), owner.token());
+    }
+
+    private CompletableFuture<?> start(RecordedEvent<E> event, FencingToken token) {
+        CompletableFuture<?> stage;
+        try {
+            stage = Objects.requireNonNull(action.handle(event, token), "the handler returned null instead of a future")
+                    .toCompletableFuture();
+        } catch (Throwable e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt(); // The next wait then cancels the other effects.
+            }
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<?> outcome = stage.copy();
         Scheduler.Cancellable timeout = timer.schedule(
-                () -> limited.completeExceptionally(
+                () -> outcome.completeExceptionally(
                         new TimeoutException("the stage of the handler has not completed within " + Text.of(limit)
                                 + "; if that is normal, give the handler a longer stall time")),
                 limit);
-        try {
-            limited.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        } finally {
+        var unused = outcome.whenComplete((result, failure) -> {
+            completions.release();
             timeout.cancel();
-            if (!effect.isDone()) {
-                effect.cancel(true);
+            if (!stage.isDone()) {
+                stage.cancel(true);
             }
+        });
+        return outcome;
+    }
+
+    /** Tests the condition after each completion. An interrupt cancels all effects. */
+    private void await(BooleanSupplier condition) throws InterruptedException {
+        completions.drainPermits();
+        try {
+            while (!condition.getAsBoolean()) {
+                completions.acquire();
+                completions.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            started.values().forEach(effect -> effect.outcome().cancel(true));
+            throw e;
         }
+    }
+
+    /** Waits for all effects in flight, so that none overlaps with a call of the next owner. */
+    void awaitAll() {
+        try {
+            await(() -> started.values().stream()
+                    .allMatch(effect -> effect.outcome().isDone()));
+        } catch (InterruptedException e) {
+            log.debug("The shutdown has cancelled the effects of an event handler", e);
+        }
+    }
+
+    /** Returns whether the effect of an event after the checkpoint has succeeded. */
+    boolean hasSucceeded(StoredEvent event) {
+        Effect effect = started.get(event.position());
+        return effect != null && effect.hasSucceeded();
+    }
+
+    /** Ends a term. */
+    void finish() {
+        awaitAll();
+        started.clear();
     }
 
     /** Reports a handler whose definition does not say whether its action blocks. */

@@ -33,7 +33,8 @@ public final class EventHandler implements EventConsumer {
          * Starts the effect. The parameters are those of {@link Action#handle}.
          *
          * @return a stage that completes with the effect, such as {@code mono.toFuture()}. Its failure counts like an
-         *     exception. The next event waits for it, and it is cancelled if it outlasts the shutdown. It is also cancelled, and
+         *     exception. The next event waits for it, unless the handler has a {@linkplain EventHandlerOptions#withConcurrency
+         *     concurrency} above 1, and it is cancelled if it outlasts the shutdown. It is also cancelled, and
          *     counts as failed, after the retry time or five minutes, whichever is shorter, but never before the stall time
          */
         CompletionStage<?> handle(RecordedEvent<E> event, FencingToken token) throws Exception;

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,8 +20,11 @@ public final class EventHandlerOptions {
     private final @Nullable Version start;
     private final ProjectionOptions processing;
     private final boolean hasRetryTime;
+    private final int concurrency;
 
-    private EventHandlerOptions(@Nullable Version start, ProjectionOptions processing, boolean hasRetryTime) {
+    private EventHandlerOptions(
+            @Nullable Version start, ProjectionOptions processing, boolean hasRetryTime, int concurrency) {
+        this.concurrency = concurrency;
         this.hasRetryTime = hasRetryTime;
         this.start = start;
         this.processing = processing;
@@ -32,7 +36,7 @@ public final class EventHandlerOptions {
      * handler later finds its start by the {@linkplain RecordedEvent#time() times} of the events.
      */
     public static EventHandlerOptions fromNow() {
-        return new EventHandlerOptions(null, ProjectionOptions.defaults(), false);
+        return new EventHandlerOptions(null, ProjectionOptions.defaults(), false, 1);
     }
 
     /** Returns options for a handler that starts with the oldest retained event. */
@@ -43,12 +47,12 @@ public final class EventHandlerOptions {
     /** Returns options for a handler that starts after the position of an event, such as the checkpoint of its predecessor. */
     public static EventHandlerOptions after(Version position) {
         return new EventHandlerOptions(
-                Objects.requireNonNull(position, "position"), ProjectionOptions.defaults(), false);
+                Objects.requireNonNull(position, "position"), ProjectionOptions.defaults(), false, 1);
     }
 
     /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
     public EventHandlerOptions withFailurePolicy(FailurePolicy value) {
-        return new EventHandlerOptions(start, processing.withFailurePolicy(value), hasRetryTime);
+        return new EventHandlerOptions(start, processing.withFailurePolicy(value), hasRetryTime, concurrency);
     }
 
     /**
@@ -56,7 +60,7 @@ public final class EventHandlerOptions {
      * FailurePolicy#STOP}, the default is a day, so that the handler outlasts an outage of its receiver. Otherwise it is 30 seconds.
      */
     public EventHandlerOptions withRetryTime(Duration value) {
-        return new EventHandlerOptions(start, processing.withRetryTime(value), true);
+        return new EventHandlerOptions(start, processing.withRetryTime(value), true, concurrency);
     }
 
     /**
@@ -65,12 +69,32 @@ public final class EventHandlerOptions {
      * @since 0.3.0
      */
     public EventHandlerOptions withStallTime(Duration value) {
-        return new EventHandlerOptions(start, processing.withStallTime(value), hasRetryTime);
+        return new EventHandlerOptions(start, processing.withStallTime(value), hasRetryTime, concurrency);
     }
 
     /** Returns a copy that handles only some event types. */
     public EventHandlerOptions withFilter(EventFilter value) {
-        return new EventHandlerOptions(start, processing.withFilter(value), hasRetryTime);
+        return new EventHandlerOptions(start, processing.withFilter(value), hasRetryTime, concurrency);
+    }
+
+    /**
+     * Returns a copy for an {@linkplain EventStore#asyncHandler asynchronous handler} that has several events in flight, at most
+     * one for each stream. The events of a stream stay in order, and those of different streams complete in any order. The
+     * checkpoint passes an event only after all earlier events, so a change of the owner can repeat this many more.
+     *
+     * @param value the number of consecutive events after the checkpoint that the handler may start, from 1 to 500. The default is 1
+     * @since 0.4.0
+     */
+    public EventHandlerOptions withConcurrency(int value) {
+        return new EventHandlerOptions(
+                start,
+                processing,
+                hasRetryTime,
+                ArgumentChecks.count("concurrency", value, StoreCursor.MAX_PAGE_EVENTS));
+    }
+
+    int concurrency() {
+        return concurrency;
     }
 
     /** Returns {@code null} for a handler that starts now. */

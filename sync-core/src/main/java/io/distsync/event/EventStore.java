@@ -404,9 +404,9 @@ public final class EventStore<E> implements AutoCloseable {
      * @since 0.3.0
      */
     public EventHandler asyncHandler(String name, EventHandlerOptions options, EventHandler.AsyncAction<E> action) {
-        Duration limit = Objects.requireNonNull(options, "options").stageLimit();
-        return blockingHandler(
-                name, options, new AwaitedAction<>(action, limit, log.topic().timer()));
+        checkHandler(name, options, action);
+        return projections.defineHandler(
+                log, name, options, start -> SideEffects.async(log, name, action, options, start));
     }
 
     /**
@@ -428,11 +428,19 @@ public final class EventStore<E> implements AutoCloseable {
      * @since 0.3.0
      */
     public EventHandler blockingHandler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
+        checkHandler(name, options, action);
+        if (options.concurrency() > 1) {
+            throw new IllegalArgumentException("the concurrency of a blocking handler must be 1, but is "
+                    + options.concurrency() + "; use asyncHandler, and run the action on an executor");
+        }
+        return projections.defineHandler(log, name, options, start -> SideEffects.blocking(log, name, action, start));
+    }
+
+    private void checkHandler(String name, EventHandlerOptions options, Object action) {
         ArgumentChecks.name("handler name", name);
         log.check(Objects.requireNonNull(options, "options").processing().filter());
         Objects.requireNonNull(action, "action");
         log.requireOpen();
-        return projections.defineHandler(log, name, options, action);
     }
 
     /** Returns the open event handlers that this object has defined, sorted by name. */

@@ -44,6 +44,7 @@ final class GenerationWriter<E> {
     private final List<Version> skips;
     private final Consumer<Progress> store;
     private final Deque<List<StoredEvent>> batches = new ArrayDeque<>();
+    private final @Nullable AwaitedAction<E> awaited;
     private StoreCursor cursor;
     private @Nullable Inbox inbox;
     private Checkpoint checkpoint;
@@ -72,6 +73,10 @@ final class GenerationWriter<E> {
         this.cursor = cursorAtCheckpoint();
         this.suspect = reported.failed();
         this.reportedFailure = suspect == null ? null : suspect.position();
+        this.awaited = SideEffects.awaitedIn(definition.model());
+        if (awaited != null) {
+            awaited.lookAheadIn(batches, tenure);
+        }
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
                 .withoutParked(event -> event.position().revision() == retried);
@@ -166,6 +171,18 @@ final class GenerationWriter<E> {
         }
         page.forEach(event -> batches.add(List.of(event)));
         return batches.pop();
+    }
+
+    /** Waits for the effects in flight at the end of a term, and returns whether that has moved the checkpoint. */
+    boolean passStartedEvents() throws SQLException {
+        Checkpoint before = checkpoint;
+        if (awaited != null && !progress.halted()) {
+            awaited.awaitAll();
+            while (!batches.isEmpty() && awaited.hasSucceeded(batches.element().get(0))) {
+                apply(List.of(), checkpoint.at(batches.pop().get(0).position()));
+            }
+        }
+        return !checkpoint.equals(before);
     }
 
     /** Makes the next step read from the checkpoint. */

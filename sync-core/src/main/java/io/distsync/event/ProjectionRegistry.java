@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The projections and event handlers of one event store: their shared records, and the open projections of this node. Thread-safe. */
 final class ProjectionRegistry {
@@ -62,11 +63,14 @@ final class ProjectionRegistry {
     }
 
     <E> EventHandler defineHandler(
-            EventLog<E> events, String name, EventHandlerOptions options, EventHandler.Action<E> action) {
+            EventLog<E> events,
+            String name,
+            EventHandlerOptions options,
+            Function<HandlerStart, SideEffects<E>> model) {
         TimeSource time = events.topic().time();
         HandlerStart start =
                 options.start() == null ? events.work().now() : new HandlerStart(options.start(), time.epochMillis());
-        SideEffects<E> effects = new SideEffects<>(action, start, time);
+        SideEffects<E> effects = model.apply(start);
         Projection delivery = define(new ProjectionDefinition<>(events, name, effects, options.processing()));
         if (start.position() != null) {
             delivery.tryStore(effects);

@@ -62,6 +62,10 @@ final class Projector<E> implements Runnable {
                 onOutage(e);
             }
         }
+        AwaitedAction<E> awaited = SideEffects.awaitedIn(model);
+        if (awaited != null) {
+            awaited.finish();
+        }
         cleanup.await();
     }
 
@@ -102,6 +106,9 @@ final class Projector<E> implements Runnable {
             if (!hasMore) {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
             }
+        }
+        if (!tenure.isValid() && active.passStartedEvents()) {
+            report = reportOf(active, rebuild);
         }
         if (definition.isHandler() && !report.equals(storedReport)) {
             store(report);

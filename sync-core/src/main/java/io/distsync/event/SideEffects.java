@@ -1,11 +1,13 @@
 package io.distsync.event;
 
+import io.distsync.SyncTracing;
 import io.distsync.event.internal.read.Positions;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ final class SideEffects<E> extends ReadModel<E> {
     static final int MAX_UNSTORED_EVENTS = 100;
 
     private final EventHandler.Action<E> action;
+    private final String declaredIn;
     private final HandlerStart start;
     private final TimeSource time;
     private volatile @Nullable FencingToken term;
@@ -30,15 +33,53 @@ final class SideEffects<E> extends ReadModel<E> {
     private volatile long checkpointMillis;
     private volatile @Nullable HandlerStart storedStart;
 
-    SideEffects(EventHandler.Action<E> action, HandlerStart start, TimeSource time) {
-        this.action = Objects.requireNonNull(action, "action");
+    private SideEffects(EventHandler.Action<E> action, Object declaration, HandlerStart start, TimeSource time) {
+        this.action = action;
+        this.declaredIn = declaration.getClass().getPackageName();
         this.start = start;
         this.time = time;
     }
 
+    static <E> SideEffects<E> blocking(
+            EventLog<E> events, String name, EventHandler.Action<E> action, HandlerStart start) {
+        EventHandler.Action<E> traced =
+                (event, token) -> inTrace(events, name, event, () -> action.handle(event, token));
+        return new SideEffects<>(traced, action, start, events.topic().time());
+    }
+
+    static <E> SideEffects<E> async(
+            EventLog<E> events,
+            String name,
+            EventHandler.AsyncAction<E> action,
+            EventHandlerOptions options,
+            HandlerStart start) {
+        EventHandler.AsyncAction<E> traced = (event, token) -> {
+            CompletionStage<?>[] stage = new CompletionStage<?>[1];
+            inTrace(events, name, event, () -> stage[0] = action.handle(event, token));
+            return stage[0];
+        };
+        return new SideEffects<>(
+                new AwaitedAction<>(traced, options, events.topic().timer()),
+                action,
+                start,
+                events.topic().time());
+    }
+
+    /** Runs the call of a handler in the trace of the event's append. */
+    private static void inTrace(EventLog<?> events, String name, RecordedEvent<?> event, SyncTracing.Call call)
+            throws Exception {
+        events.topic().tracing().deliver(events.name(), name, event.metadata(), call);
+    }
+
+    /** Returns the action of a model if it is an asynchronous handler, and otherwise {@code null}. */
+    static <E> @Nullable AwaitedAction<E> awaitedIn(ReadModel<E> model) {
+        return model instanceof SideEffects<E> effects && effects.action instanceof AwaitedAction<E> awaited
+                ? awaited
+                : null;
+    }
+
     String declaredIn() {
-        Object code = action instanceof AwaitedAction<E> awaited ? awaited.action() : action;
-        return code.getClass().getPackageName();
+        return declaredIn;
     }
 
     HandlerStart start() {

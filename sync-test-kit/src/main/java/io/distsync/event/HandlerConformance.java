@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.SyncTracing;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
@@ -18,9 +19,18 @@ import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -391,5 +401,159 @@ abstract class HandlerConformance extends ProjectionTestBase {
                 eventually().until(handlers.get(0)::status, status -> status.state() == State.RETRYING);
         assertThat(failed.problem()).contains("event 1", "ArithmeticException");
         assertThat(failed.active().checkpoint()).isEqualTo(Version.ABSENT);
+    }
+
+    /** Starts a handler whose effects the test completes. The key of an effect is the amount of its event. */
+    private EventHandler startConcurrent(Node node, int concurrency, Map<Long, CompletableFuture<Void>> effects) {
+        return node.store
+                .asyncHandler("mail", fromBeginning().withConcurrency(concurrency), (event, token) -> {
+                    calls.add(new Call(node.name(), event.data().amount(), event.id(), token));
+                    return effects.computeIfAbsent(event.data().amount(), absent -> new CompletableFuture<>());
+                })
+                .start(node.elections);
+    }
+
+    private void awaitAmounts(Long... expected) {
+        eventually().untilAsserted(() -> assertThat(amounts()).containsExactly(expected));
+    }
+
+    @Test
+    @DisplayName(
+            "V17: a handler has one event of a stream in flight, and its checkpoint passes only events that have succeeded")
+    void concurrentEvents() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        node.book("a", 2);
+        node.book("b", 3, 4);
+        node.book("c", 5);
+        Version end = node.book("d", 6);
+        Map<Long, CompletableFuture<Void>> effects = new ConcurrentHashMap<>();
+        LongConsumer complete = amount -> effects.computeIfAbsent(amount, absent -> new CompletableFuture<>())
+                .complete(null);
+        EventHandler handler = startConcurrent(node, 5, effects);
+        awaitAmounts(1L, 3L, 5L);
+
+        LongStream.of(5, 3, 4).forEach(complete);
+        awaitAmounts(1L, 3L, 5L, 4L);
+        assertThat(handler.status().active().checkpoint()).isEqualTo(Version.ABSENT);
+        complete.accept(1);
+        awaitAmounts(1L, 3L, 5L, 4L, 2L, 6L);
+        complete.accept(6);
+        assertThat(handler.whenProcessed(first)).succeedsWithin(BOUND);
+        assertThat(handler.status().active().checkpoint()).isEqualTo(first);
+        complete.accept(2);
+
+        assertThat(amountsAt(handler, end)).hasSize(6);
+    }
+
+    @Test
+    @DisplayName("V17: a shutdown waits for the events in flight, and repeats none that has succeeded in order")
+    void shutdownWithEventsInFlight() {
+        Node leaving = new Node();
+        LongStream.rangeClosed(1, 3).forEach(amount -> leaving.book("stream-" + amount, amount));
+        Version end = leaving.book("last", 4);
+        Map<Long, CompletableFuture<Void>> effects =
+                new ConcurrentHashMap<>(Map.of(4L, CompletableFuture.completedFuture(null)));
+        startConcurrent(leaving, 3, effects);
+        eventually().until(() -> effects.size() == 4);
+        EventHandler successor = startConcurrent(new Node(), 3, effects);
+
+        CompletableFuture<Void> suspended = leaving.store.processing().suspend();
+        assertThat(suspended).isNotDone();
+        effects.values().forEach(effect -> effect.complete(null));
+
+        assertThat(amountsAt(successor, end)).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(calls.get(3).node()).isNotEqualTo(leaving.name());
+    }
+
+    @Test
+    @DisplayName("V17: failures keep the order of a hot stream, and their retries repeat no other event")
+    void hotStreamWithFailures() {
+        Node node = new Node();
+        Random random = new Random(17);
+        Version end = Version.ABSENT;
+        for (int i = 0; i < 30; i++) {
+            end = node.book(i % 2 == 0 ? "hot" : "cold-" + random.nextInt(4), 1, 1, 1);
+        }
+        Set<String> failed = ConcurrentHashMap.newKeySet();
+        Set<String> busy = ConcurrentHashMap.newKeySet();
+        List<RecordedEvent<Event>> overlapping = new CopyOnWriteArrayList<>();
+        List<RecordedEvent<Event>> handled = new CopyOnWriteArrayList<>();
+        EventHandlerOptions options = fromBeginning().withConcurrency(20).withRetryTime(Duration.ZERO);
+
+        EventHandler handler = node.store.asyncHandler("mail", options, (event, token) -> {
+            if (!busy.add(event.stream())) {
+                overlapping.add(event);
+            }
+            boolean fails = random.nextInt(5) == 0 && failed.add(event.id());
+            Executor later = CompletableFuture.delayedExecutor(random.nextInt(2_000), TimeUnit.MICROSECONDS);
+            return CompletableFuture.runAsync(
+                    () -> {
+                        busy.remove(event.stream());
+                        if (fails) {
+                            throw new ArithmeticException("refused");
+                        }
+                        handled.add(event);
+                    },
+                    later);
+        });
+
+        assertThat(handler.start(node.elections).whenProcessed(end)).succeedsWithin(BOUND);
+        assertThat(failed).isNotEmpty();
+        assertThat(overlapping).isEmpty();
+        assertThat(handled.stream().collect(Collectors.groupingBy(RecordedEvent::stream)))
+                .isEqualTo(node.all().stream().collect(Collectors.groupingBy(RecordedEvent::stream)));
+    }
+
+    @Test
+    @DisplayName("V17: a blocking handler refuses a concurrency")
+    void blockingHandlerHasNoConcurrency() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> define(new Node(), fromNow().withConcurrency(2), amount -> {}))
+                .withMessageContaining("must be 1, but is 2");
+    }
+
+    @Test
+    @DisplayName("F25: each call of a handler continues the trace of its event's append")
+    void handlerContinuesTheTrace() {
+        AtomicInteger appends = new AtomicInteger();
+        ThreadLocal<String> trace = ThreadLocal.withInitial(() -> "none");
+        Node node = new Node(new SyncTracing() {
+            @Override
+            public Span call(String topic, String operation) {
+                String name = topic.startsWith("events:") ? "append-" + appends.incrementAndGet() : "other";
+                return new Span() {
+                    @Override
+                    public Map<String, String> headers() {
+                        return Map.of("traceparent", name);
+                    }
+                };
+            }
+
+            @Override
+            public void deliver(String topic, String listener, Map<String, String> headers, SyncTracing.Call call)
+                    throws Exception {
+                trace.set(listener + " in " + headers.get("traceparent"));
+                try {
+                    call.run();
+                } finally {
+                    trace.remove();
+                }
+            }
+        });
+        node.book("a", 1);
+        Version end = node.book("b", 2);
+        List<String> traces = new CopyOnWriteArrayList<>();
+
+        Stream.of(
+                        node.store.blockingHandler("mail", fromBeginning(), (event, token) -> traces.add(trace.get())),
+                        node.store.asyncHandler(
+                                "post",
+                                fromBeginning().withConcurrency(2),
+                                (event, token) -> CompletableFuture.completedFuture(traces.add(trace.get()))))
+                .forEach(handler -> amountsAt(handler.start(node.elections), end));
+
+        assertThat(traces)
+                .containsExactly("mail in append-1", "mail in append-2", "post in append-1", "post in append-2");
     }
 }

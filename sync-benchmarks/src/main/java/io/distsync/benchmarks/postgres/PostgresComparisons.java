@@ -2,6 +2,7 @@ package io.distsync.benchmarks.postgres;
 
 import io.distsync.benchmarks.event.EventComparisons;
 import io.distsync.benchmarks.event.Journal;
+import io.distsync.benchmarks.event.KafkaOutbox;
 import io.distsync.benchmarks.event.ServiceJournal;
 import io.distsync.benchmarks.lock.LockComparisons;
 import io.distsync.benchmarks.lock.ServiceLock;
@@ -48,7 +49,8 @@ public final class PostgresComparisons {
                 lock("lock-contended", "50 threads, one lock", 50).withFirstPeers(1), // ShedLock cannot wait
                 listener(),
                 transaction(),
-                outbox());
+                outbox(),
+                eventsToKafka());
     }
 
     private Comparison updates(String name, String description, Function<Store, Trial> workload) {
@@ -107,6 +109,15 @@ public final class PostgresComparisons {
                 Metric.RATE,
                 distsync(OutboxTransactions::staged),
                 contender("INSERT", OutboxTransactions::byHand));
+    }
+
+    private Comparison eventsToKafka() {
+        return comparison(
+                "to-kafka",
+                "A backlog of events goes to Kafka, 100 at a time",
+                Metric.RATE,
+                distsync(database -> KafkaOutbox.byHandler(database.fixture(), database.service())),
+                contender("pages", database -> KafkaOutbox.byPages(database.fixture(), database.service())));
     }
 
     private Comparison comparison(String name, String description, Metric metric, Contender... contenders) {

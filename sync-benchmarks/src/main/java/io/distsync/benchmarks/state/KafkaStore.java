@@ -121,12 +121,14 @@ public final class KafkaStore {
         };
     }
 
-    private static String broker(Fixture fixture) {
+    /** Returns the address of the broker that all contenders of the fixture share. */
+    public static String broker(Fixture fixture) {
         return fixture.shared(KafkaProcess.class, () -> fixture.own(KafkaProcess.launchToMeasure(SESSION_TIMEOUT)))
                 .bootstrapServers();
     }
 
-    private static void createTopic(String broker, String topic) {
+    /** Creates a Kafka topic with one partition, unless it exists. */
+    public static void createTopic(String broker, String topic) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker))) {
             if (!Checks.unchecked(admin.listTopics().names()::get).contains(topic)) {
                 Checks.unchecked(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))

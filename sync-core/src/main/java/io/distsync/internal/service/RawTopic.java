@@ -122,6 +122,11 @@ public final class RawTopic {
         }
     }
 
+    /** Returns the service's tracing. */
+    public SyncTracing tracing() {
+        return context.tracing();
+    }
+
     /** Starts the span of a write on the caller's thread. */
     public SyncTracing.Span startSpan() {
         return context.tracing().call(map.givenName(), "commit");

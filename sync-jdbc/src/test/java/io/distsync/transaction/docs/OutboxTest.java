@@ -44,7 +44,7 @@ class OutboxTest {
         EventHandler outbox(EventStore<OrderPlaced> events, KafkaTemplate<String, String> kafka) {
             return events.asyncHandler(
                     "outbox",
-                    EventHandlerOptions.fromBeginning(),
+                    EventHandlerOptions.fromBeginning().withConcurrency(100),
                     (event, token) -> kafka.send(
                             "orders",
                             event.stream(),
