@@ -89,6 +89,33 @@ class KafkaOutboxReleaseTest {
         }
     }
 
+    @ParameterizedTest(name = "{0} beside {1}")
+    @MethodSource("directions")
+    void runningNodesShareABacklog(Release first, Release second) {
+        String topic = "shared:" + first + ":" + second;
+        try (RedisServer redis = RedisServer.start(Durability.NONE);
+                Processes processes = new Processes()) {
+            List<String> servers = List.of(String.valueOf(redis.port()), kafka.bootstrapServers());
+            List<Node> nodes = Stream.of(first, second)
+                    .map(release -> NodeProcess.launch(processes, release, servers))
+                    .toList();
+            nodes.forEach(node -> eventually().untilAsserted(() -> node.head("probe")));
+            kafka.stop();
+            try {
+                Version head = Version.ABSENT;
+                for (int request = 1; request <= COMMITS * CHANGES_PER_COMMIT; request++) {
+                    head = nodes.get(request % 2).commit(topic, request, head, 1, SHORT_LOG);
+                }
+            } finally {
+                kafka.start();
+            }
+
+            eventually().untilAsserted(() -> assertThat(unsent(redis)).isEmpty());
+            assertEveryChangeIsInKafka(topic);
+            assertThat(redis.call("EXISTS", "shop:outbox:records")).isEqualTo(0L);
+        }
+    }
+
     /** Each change increments a total, so its value equals its revision. */
     private static void commitBeyondTheLog(Node node, String topic) {
         eventually().untilAsserted(() -> node.head("probe"));

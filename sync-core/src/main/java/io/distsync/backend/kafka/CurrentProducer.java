@@ -49,6 +49,15 @@ final class CurrentProducer {
         return producer;
     }
 
+    /** Returns the longest pause that a broker has recently demanded because of a quota. */
+    long throttleMillis() {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("produce-throttle-time-max"))
+                .mapToLong(metric -> ((Number) metric.metricValue()).longValue()) // 0 for NaN
+                .max()
+                .orElse(0);
+    }
+
     void succeeded() {
         attempts.set(0);
     }

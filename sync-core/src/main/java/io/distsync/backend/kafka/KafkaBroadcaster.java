@@ -213,17 +213,17 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
                 : now.publisher().send(topic, commit);
     }
 
-    Broadcast info(long waiting) {
+    Broadcast info(Outbox outbox) {
         Components now = components;
         if (now == null) {
-            return new Broadcast("kafka", startedAt, waiting, null);
+            return new Broadcast("kafka", startedAt, outbox.waiting(), outbox.problem());
         }
         String topicProblem = now.kafkaTopics().problem();
         return new Broadcast(
                 "kafka",
                 now.kafkaTopics().unreachableSince(),
-                Math.max(waiting, now.publisher().inFlight()),
-                Stream.of(topicProblem, now.publisher().problem(), now.feed().problem())
+                Math.max(outbox.waiting(), now.publisher().inFlight()),
+                Stream.of(topicProblem, now.publisher().problem(), now.feed().problem(), outbox.problem())
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null));
@@ -243,6 +243,12 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     public boolean isAble() {
         Components now = components;
         return now != null && now.kafkaTopics().isReachable() && now.publisher().isAble();
+    }
+
+    @Override
+    public boolean isFull() {
+        Components now = components;
+        return now != null && now.publisher().isFull();
     }
 
     @Override

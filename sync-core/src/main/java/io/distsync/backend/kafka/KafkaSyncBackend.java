@@ -235,7 +235,7 @@ public final class KafkaSyncBackend implements SyncBackend {
                 info.maxPayloadBytes(),
                 info.unreachableSince(),
                 details,
-                broadcaster.info(outbox.waiting()));
+                broadcaster.info(outbox));
     }
 
     /**

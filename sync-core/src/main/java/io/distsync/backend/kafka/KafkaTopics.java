@@ -354,8 +354,7 @@ final class KafkaTopics {
         Map<String, String> changes = settings.create() ? topicSettings.changes(present) : Map.of();
         Map<String, String> changed = new HashMap<>(TopicSettings.values(present));
         changed.putAll(changes);
-        int replicas = described.partitions().get(0).replicas().size();
-        String problem = topicSettings.problem(changed, replicas);
+        String problem = topicSettings.problem(changed);
         if (problem != null) {
             return markUnusable(target, problem);
         }
@@ -375,7 +374,7 @@ final class KafkaTopics {
                     if (cause instanceof RetriableException) {
                         return CompletableFuture.<Void>failedFuture(cause);
                     }
-                    return topicSettings.problem(unchanged, replicas) == null
+                    return topicSettings.problem(unchanged) == null
                             ? usable(target, described, unchanged)
                             : markUnusable(
                                     target, "it needs " + changes + ", but cannot be changed: " + cause.getMessage());

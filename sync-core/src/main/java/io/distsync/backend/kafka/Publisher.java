@@ -50,7 +50,7 @@ final class Publisher {
     private final OversizedCommits oversized;
     private final Scheduler scheduler;
     private final Map<String, CompletableFuture<Void>> lookUps = new ConcurrentHashMap<>();
-    private final Map<Id, PendingCommit> inFlight = new ConcurrentHashMap<>();
+    private final InFlightCommits inFlight;
     private final AtomicInteger availabilityChecks = new AtomicInteger();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicBoolean forgetting = new AtomicBoolean();
@@ -74,6 +74,7 @@ final class Publisher {
         this.outbox = outbox;
         this.oversized = new OversizedCommits(scheduler);
         this.scheduler = scheduler;
+        this.inFlight = new InFlightCommits(outbox, scheduler, producer::throttleMillis);
     }
 
     /** A commit whose records await acknowledgement. */
@@ -98,6 +99,8 @@ final class Publisher {
                 tooLarge = exception; // The other records are still sent.
             } else if (exception != null) {
                 failure = exception;
+            } else {
+                inFlight.onAcknowledged();
             }
             completed(1);
         }
@@ -106,7 +109,7 @@ final class Publisher {
             if (missing.addAndGet(-records) > 0) {
                 return;
             }
-            inFlight.remove(id, this); // A failed producer can report one record twice.
+            inFlight.remove(id, done);
             Throwable cause = failure == null ? tooLarge : failure;
             if (cause == null) {
                 problem = null;
@@ -171,7 +174,7 @@ final class Publisher {
     }
 
     /**
-     * Sends a commit, unless it is already in flight.
+     * Sends a commit, unless it is already in flight, or too much else is.
      *
      * @return a future that states whether the brokers acknowledged the commit, and never fails
      */
@@ -183,9 +186,9 @@ final class Publisher {
         }
         Id id = new Id(topic, commit.get(commit.size() - 1).version());
         PendingCommit sending = new PendingCommit(id, commit.size());
-        PendingCommit present = inFlight.putIfAbsent(id, sending);
-        if (present != null) {
-            return present.done;
+        CompletableFuture<Boolean> notAdded = inFlight.add(id, commit, sending.done);
+        if (notAdded != null) {
+            return notAdded;
         }
         byte[] key = RecordFormat.key(topic);
         int partition = RecordFormat.partition(key, partitions);
@@ -208,7 +211,11 @@ final class Publisher {
 
     /** Returns the number of commits that await acknowledgement. */
     int inFlight() {
-        return inFlight.size();
+        return inFlight.count();
+    }
+
+    boolean isFull() {
+        return inFlight.isFull();
     }
 
     /** Returns the reason why sending fails although a broker is reachable, or {@code null}. */
@@ -269,6 +276,7 @@ final class Publisher {
     /** Waits up to the timeout for records in flight. */
     void close(Duration timeout) {
         closed = true;
+        inFlight.close();
         producer.close(timeout);
     }
 }

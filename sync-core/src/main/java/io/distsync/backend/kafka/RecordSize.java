@@ -7,7 +7,7 @@ import io.distsync.backend.support.KeyEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Refuses a commit whose records Kafka would reject.  */
+/** Refuses a commit whose records Kafka would reject. */
 final class RecordSize {
 
     /** An upper bound for the framing of a batch and a record, and for the headers of bounded length. */
@@ -42,7 +42,8 @@ final class RecordSize {
         int bytes = payload.bytes().length;
         if (bytes > room && bytes <= maxPayloadBytes) {
             throw new IllegalArgumentException("a value of topic '" + commit.topic() + "' has " + bytes
-                    + " bytes, but its Kafka record has room for at most " + room + " (max.message.bytes)");
+                    + " bytes, but its Kafka record has room for at most " + room
+                    + " (max.message.bytes, segment.bytes)");
         }
     }
 

@@ -4,6 +4,7 @@ import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,9 +31,10 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
 
     /** Returns the size of the largest record that may be sent to a Kafka topic with these settings. */
     int recordLimit(Map<String, String> present) {
-        return (int) Math.min(
-                maxRecordBytes,
-                number(present, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, assumedRecordLimit(maxRecordBytes)));
+        long message = number(present, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, assumedRecordLimit(maxRecordBytes));
+        long segment =
+                number(present, TopicConfig.SEGMENT_BYTES_CONFIG, Long.MAX_VALUE); // A batch must fit one segment.
+        return (int) Math.min(maxRecordBytes, Math.min(message, segment));
     }
 
     /** Returns the settings for a new Kafka topic. */
@@ -64,9 +66,12 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
         return changes;
     }
 
-    /** Describes a setting that would lose or reject records, or returns {@code null} if there is none. */
+    /**
+     * Describes a setting that would lose or reject records, or returns {@code null} if there is none. No value of {@code
+     * min.insync.replicas} does, because brokers since 3.7 limit it to the number of replicas.
+     */
     @Nullable
-    String problem(Map<String, String> present, int replicas) {
+    String problem(Map<String, String> present) {
         String policy = present.get(TopicConfig.CLEANUP_POLICY_CONFIG);
         if (isUnfit(policy)) {
             return "its cleanup.policy is '" + policy
@@ -79,16 +84,11 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
             return "its max.message.bytes is " + largest + ", but must be at least " + batch
                     + " for a batch of records";
         }
-        long insync = number(present, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 0);
-        if (insync > replicas) {
-            return "its min.insync.replicas is " + insync + ", but it has " + replicas
-                    + " replicas, so it rejects every record";
-        }
         return null;
     }
 
     private static boolean isUnfit(@Nullable String policy) {
-        return policy != null && !policy.isEmpty() && !policy.equals(TopicConfig.CLEANUP_POLICY_DELETE);
+        return policy != null && policy.toLowerCase(Locale.ROOT).contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
     private static long largestRecord(Map<String, String> settings) {

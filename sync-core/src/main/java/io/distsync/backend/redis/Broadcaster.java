@@ -19,6 +19,15 @@ public interface Broadcaster {
     boolean isAble();
 
     /**
+     * Returns whether so many commits are in flight that further ones would only wait. The outbox then pauses.
+     *
+     * @since 0.4.0
+     */
+    default boolean isFull() {
+        return false;
+    }
+
+    /**
      * Returns whether the broadcaster currently delivers the changes of the topic to this node. If so, subscriptions
      * wait up to a second for an announced change. Otherwise they read it from the log immediately.
      */

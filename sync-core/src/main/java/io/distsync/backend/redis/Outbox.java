@@ -1,38 +1,24 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.redis.internal.RedisLogEvent;
-import io.distsync.backend.redis.internal.connection.ConcurrencyLimit;
-import io.distsync.backend.redis.internal.connection.Failures;
-import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.Topology;
-import io.distsync.backend.redis.internal.script.LogEntries;
 import io.distsync.backend.redis.internal.script.Names;
-import io.distsync.backend.redis.internal.script.Replies;
-import io.distsync.backend.redis.internal.script.ScriptArguments;
-import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
-import io.distsync.backend.support.MalformedDataException;
-import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,29 +32,19 @@ import org.slf4j.LoggerFactory;
 public final class Outbox {
 
     /*
-     * Threads. The scheduler thread polls, and replies arrive on driver threads. Any thread may confirm. The thread
-     * that sets `flushing` sends the queued confirmations. The scheduler thread clears the flag and checks the queue
-     * again.
+     * Threads. Any thread may confirm or keep a commit. The thread that sets `flushing` sends the queued notices. The
+     * scheduler thread clears the flag and checks the queue again.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
-    private static final Duration OVERDUE_AFTER = Duration.ofSeconds(2);
-
-    /** Confirmations within this interval share one command. No caller waits for them. */
+    /** Notices within this interval share one command. No caller waits for them. */
     private static final Duration FLUSH_INTERVAL = Duration.ofMillis(10);
 
-    private static final int COMMITS_PER_POLL = 128;
     private static final int COMMITS_PER_COMMAND = 512;
 
-    /** The driver thread decodes and sends each commit, so heartbeats and calls wait behind the reads in flight. */
-    private static final int READS_IN_FLIGHT = 8;
-
-    private static final byte[] POLL = {'p'};
-    private static final byte[] READ = {'r'};
-    private static final byte[] CONFIRM = {'c'};
-
-    private static final Pattern COMMIT = Pattern.compile("[0-9]{1,19}-[0-9]{1,19} [A-Za-z0-9._:/-]{1,200}");
+    private static final String CONFIRM = "c";
+    private static final String KEEP = "k";
 
     private final Topology topology;
     private final Names names;
@@ -76,20 +52,16 @@ public final class Outbox {
     private final TopicScripts scripts;
     private final Broadcaster broadcaster;
     private final Scheduler scheduler;
+    private final OverdueCommits overdue;
 
-    private final Queue<Confirmed> confirmed = new ConcurrentLinkedQueue<>();
+    private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean flushing = new AtomicBoolean();
-    private final AtomicLong lost = new AtomicLong();
-    private final AtomicLong missingCommits = new AtomicLong();
-    private final AtomicLong failedReads = new AtomicLong();
-    private final ConcurrencyLimit reads = new ConcurrencyLimit(READS_IN_FLIGHT);
+    private final AtomicLong abandoned = new AtomicLong();
 
-    /** The overdue members that this node has taken and not yet passed to the broadcaster. */
-    private final Set<String> taken = ConcurrentHashMap.newKeySet();
+    /** A call of {@code outbox.lua} that takes a list of members. */
+    private record Command(String operation, int slot) {}
 
-    private final Map<Integer, Long> waiting = new ConcurrentHashMap<>();
-
-    private record Confirmed(int slot, String member) {}
+    private record Notice(Command command, String member) {}
 
     Outbox(
             Topology topology,
@@ -104,12 +76,8 @@ public final class Outbox {
         this.scripts = scripts;
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
-    }
-
-    /** Adds jitter to the age limit. Otherwise the same node would always be the first to find an overdue commit. */
-    private static byte[][] arguments(int limit) {
-        long minAgeMillis = OVERDUE_AFTER.toMillis() + Randomness.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
-        return new byte[][] {POLL, ScriptArguments.ascii(minAgeMillis), ScriptArguments.ascii(limit)};
+        this.overdue = new OverdueCommits(
+                topology, names, broadcaster, scheduler, (slot, member) -> sendLater(CONFIRM, slot, member));
     }
 
     /** Delivers a complete broadcast commit to the subscriptions of this node, once Redis has announced it. */
@@ -140,7 +108,18 @@ public final class Outbox {
      * @param last the version of the last change of the commit
      */
     public void confirm(String topic, Version last) {
-        removeLater(topic, last.epoch() + "-" + last.revision());
+        sendLater(CONFIRM, topic, last);
+    }
+
+    /**
+     * Keeps other nodes from taking over a commit for the next five seconds, because this node is still broadcasting it.
+     * Without this call, a commit is overdue after two seconds.
+     *
+     * @param last the version of the last change of the commit
+     * @since 0.4.0
+     */
+    public void keep(String topic, Version last) {
+        sendLater(KEEP, topic, last);
     }
 
     /**
@@ -150,13 +129,26 @@ public final class Outbox {
      * @since 0.3.0
      */
     public void abandon(String topic, Version last) {
-        lost.incrementAndGet();
+        abandoned.incrementAndGet();
         confirm(topic, last);
     }
 
     /** Returns the number of unconfirmed commits of all nodes, as of the last poll. */
     public long waiting() {
-        return waiting.values().stream().mapToLong(Long::longValue).sum();
+        return overdue.backlogs().stream().mapToLong(OutboxBacklog::waiting).sum();
+    }
+
+    /**
+     * Describes a backlog that is old or fills half of the outbox, or returns {@code null} if there is none.
+     *
+     * @since 0.4.0
+     */
+    public @Nullable String problem() {
+        return overdue.backlogs().stream()
+                .map(OutboxBacklog::problem)
+                .filter(Objects::nonNull)
+                .findAny()
+                .orElse(null);
     }
 
     /**
@@ -165,32 +157,21 @@ public final class Outbox {
      * @since 0.3.0
      */
     public long lost() {
-        return lost.get();
+        return abandoned.get() + overdue.lost();
     }
 
-    private void removeLater(String topic, String id) {
-        removeLater(names.slot(topic), id + " " + topic);
+    /** Broadcasts the overdue commits of a slot. Each sweep of the slot calls this method. */
+    void poll(int slot) {
+        overdue.poll(slot);
     }
 
-    private void removeLater(int slot, String member) {
-        confirmed.add(new Confirmed(slot, member));
+    private void sendLater(String operation, String topic, Version last) {
+        sendLater(operation, names.slot(topic), last.epoch() + "-" + last.revision() + " " + topic);
+    }
+
+    private void sendLater(String operation, int slot, String member) {
+        notices.add(new Notice(new Command(operation, slot), member));
         flush();
-    }
-
-    /** A node of an earlier release or in Redis mode has trimmed the log, or the log was deleted. */
-    private void logMissingCommit(String topic, String id) {
-        lost.incrementAndGet();
-        long count = missingCommits.incrementAndGet();
-        if (LogEvent.shouldLogOccurrence(count)) {
-            RedisLogEvent.OUTBOX_COMMIT_MISSING
-                    .on(log)
-                    .log(
-                            "The log of topic '{}' lacks commit {}, so it is not broadcast ({} missing before). "
-                                    + "Subscriptions are not affected, but other consumers miss it",
-                            topic,
-                            id,
-                            count - 1);
-        }
     }
 
     private void flush() {
@@ -200,121 +181,38 @@ public final class Outbox {
     }
 
     private void send() {
-        Map<Integer, List<byte[]>> bySlot = new HashMap<>();
+        Map<Command, List<String>> commands = new HashMap<>();
         int count = 0;
-        Confirmed next = confirmed.poll();
+        Notice next = notices.poll();
         while (next != null) {
-            bySlot.computeIfAbsent(next.slot(), absent -> new ArrayList<>())
-                    .add(next.member().getBytes(StandardCharsets.ISO_8859_1));
+            commands.computeIfAbsent(next.command(), absent -> new ArrayList<>())
+                    .add(next.member());
             count++;
-            next = count == COMMITS_PER_COMMAND ? null : confirmed.poll();
+            next = count == COMMITS_PER_COMMAND ? null : notices.poll();
         }
-        List<CompletableFuture<?>> sent = new ArrayList<>(bySlot.size());
-        bySlot.forEach((slot, members) -> sent.add(remove(slot, members)));
+        List<CompletableFuture<?>> sent = new ArrayList<>(commands.size());
+        commands.forEach((command, members) -> sent.add(run(command, members)));
+        boolean wasFull = count == COMMITS_PER_COMMAND;
         var unused = CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        log.debug("Failed to remove broadcast commits from the outbox", failure);
+                        log.debug("Failed to confirm or keep commits of the outbox", failure);
                     }
-                    scheduler.schedule(
-                            this::sendMore, confirmed.size() < COMMITS_PER_COMMAND ? FLUSH_INTERVAL : Duration.ZERO);
+                    scheduler.schedule(this::sendMore, wasFull ? Duration.ZERO : FLUSH_INTERVAL);
                 });
     }
 
     private void sendMore() {
         flushing.set(false);
-        if (!confirmed.isEmpty()) {
+        if (!notices.isEmpty()) {
             flush();
         }
     }
 
-    private CompletableFuture<?> remove(int slot, List<byte[]> members) {
-        byte[][] arguments = Stream.concat(Stream.of(CONFIRM), members.stream()).toArray(byte[][]::new);
-        return topology.on(slot, server -> server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments))
+    private CompletableFuture<?> run(Command command, List<String> members) {
+        byte[][] arguments = OverdueCommits.arguments(Stream.concat(Stream.of(command.operation()), members.stream()));
+        return topology.on(
+                        command.slot(), server -> server.run(Kind.OUTBOX, names.outboxKeys(command.slot()), arguments))
                 .toCompletableFuture();
-    }
-
-    /** Broadcasts the overdue commits of a slot. Each sweep of the slot calls this method. */
-    void poll(int slot) {
-        Server server = topology.at(slot);
-        if (server == null || !server.isConnected()) {
-            return;
-        }
-        boolean takesMore = taken.size() < COMMITS_PER_POLL && broadcaster.isAble();
-        server.run(Kind.OUTBOX, names.outboxKeys(slot), arguments(takesMore ? COMMITS_PER_POLL : 0))
-                .whenComplete((reply, failure) -> {
-                    if (failure != null) {
-                        log.debug("Failed to poll the outbox", failure);
-                        return;
-                    }
-                    try {
-                        onPollReply(server, slot, reply);
-                    } catch (RuntimeException e) {
-                        RedisLogEvent.OUTBOX_UNREADABLE.on(log).setCause(e).log("Failed to read the outbox");
-                    }
-                });
-    }
-
-    private void onPollReply(Server server, int slot, List<?> reply) {
-        waiting.put(slot, Replies.number(reply, 0));
-        long dropped = Replies.number(reply, 1);
-        if (dropped > 0) {
-            lost.addAndGet(dropped);
-            RedisLogEvent.OUTBOX_OVERFLOWED
-                    .on(log)
-                    .log(
-                            "Dropped {} commits from the outbox, which exceeded its limit of {} bytes. Subscriptions "
-                                    + "are not affected, but other consumers miss them",
-                            dropped,
-                            Scripts.OUTBOX_BYTES);
-        }
-        for (int i = 2; i < reply.size(); i++) {
-            String member = new String(Replies.bytes(reply, i), StandardCharsets.ISO_8859_1);
-            String topic = member.substring(member.indexOf(' ') + 1);
-            if (COMMIT.matcher(member).matches() && names.slot(topic) == slot) {
-                if (taken.add(member)) {
-                    reads.submit(() -> broadcast(server, topic, member.substring(0, member.indexOf(' '))))
-                            .whenComplete((commit, failure) -> taken.remove(member));
-                }
-            } else {
-                RedisLogEvent.OUTBOX_ENTRY_FOREIGN
-                        .on(log)
-                        .log("Removed malformed member '{}' from the outbox", MalformedDataException.printable(member));
-                removeLater(slot, member);
-            }
-        }
-    }
-
-    private CompletionStage<List<Change>> broadcast(Server server, String topic, String id) {
-        if (!server.isConnected()) {
-            return CompletableFuture.completedFuture(List.of()); // A later poll finds the commit again.
-        }
-        byte[][] arguments = {READ, id.getBytes(StandardCharsets.US_ASCII), topic.getBytes(StandardCharsets.US_ASCII)};
-        CompletionStage<List<Change>> read = server.run(Kind.OUTBOX, names.outboxKeysWithLog(topic), arguments)
-                .thenApply(reply -> {
-                    if (Replies.number(reply, 0) > 0) {
-                        logMissingCommit(topic, id);
-                    }
-                    return reply.size() == 1 ? List.of() : LogEntries.commit(id, Replies.bytes(reply, 1));
-                });
-        return read.whenComplete((commit, failure) -> {
-            if (failure != null && Failures.unwrap(failure) instanceof MalformedDataException) {
-                RedisLogEvent.OUTBOX_COMMIT_FOREIGN
-                        .on(log)
-                        .setCause(failure)
-                        .log("The log of topic '{}' has a malformed commit {}, which is not broadcast", topic, id);
-                removeLater(topic, id);
-            } else if (failure != null && LogEvent.shouldLogOccurrence(failedReads.incrementAndGet())) {
-                RedisLogEvent.OUTBOX_READ_FAILED
-                        .on(log)
-                        .log(
-                                "Failed to read the log of topic '{}' for the broadcast of commit {}: {}",
-                                topic,
-                                id,
-                                failure.toString());
-            } else if (failure == null && !commit.isEmpty()) {
-                broadcaster.broadcast(topic, commit);
-            }
-        });
     }
 }

@@ -148,7 +148,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         boolean clustered = settings.clustered();
         boolean broadcast = builder.broadcaster != null;
         String channels = Names.channelPrefix(builder.prefix, builder.uri.getDatabase());
-        Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.rewriteScripts);
+        Scripts texts = new Scripts(
+                builder.prefix, channels, clustered, broadcast ? builder.outboxLimit : 0, builder.rewriteScripts);
         ServerCheck check =
                 new ServerCheck(builder.prefix, channels, builder.sharding(), broadcast, builder.replicas > 0);
         CompletableFuture<Topology> topology = new CompletableFuture<>(); // complete before any server starts
@@ -371,6 +372,7 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
         private TimeSource time = TimeSource.system();
         private @Nullable Scheduler scheduler;
         private @Nullable Broadcaster broadcaster;
+        private long outboxLimit = 128 << 20;
         private UnaryOperator<String> rewriteScripts = UnaryOperator.identity();
 
         private Builder(RedisClient client, RedisURI uri, @Nullable RedisClusterClient cluster, Runnable closeClient) {
@@ -502,6 +504,21 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
          */
         public Builder broadcaster(Broadcaster value) {
             broadcaster = Objects.requireNonNull(value, "broadcaster");
+            return this;
+        }
+
+        /**
+         * Sets the memory that the {@link Outbox} of each hash slot may use, from 1 MiB to 1 TiB. The default is 128 MiB. On
+         * a server with {@code maxmemory}, the outbox also stays within what the server can spare. A full outbox drops commits.
+         *
+         * @since 0.4.0
+         */
+        public Builder outboxLimit(long bytes) {
+            if (bytes < 1 << 20 || bytes > 1L << 40) {
+                throw new IllegalArgumentException(
+                        "outboxLimit must be from 1 MiB to 1 TiB, but is " + bytes + " bytes");
+            }
+            outboxLimit = bytes;
             return this;
         }
 

@@ -158,6 +158,10 @@ public enum LogEvent implements DocumentedLogEvent {
     LISTENER_STATES_CORRECTED(
             "sync.listener.states_corrected", Level.WARN, "a delivered state differs from the store after a failover"),
     LISTENER_CORRECTION_FAILED("sync.listener.correction_failed", Level.WARN, "the handler of a `LatestStates` threw"),
+    LISTENER_STATE_UNDECODABLE(
+            "sync.listener.state_undecodable",
+            Level.ERROR,
+            "a `LatestStates` cannot decode a key, and continues with the others"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),

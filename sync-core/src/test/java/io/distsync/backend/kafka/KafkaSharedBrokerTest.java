@@ -133,7 +133,7 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     void callsDoNotWaitBehindTheWholeBacklog() {
         SyncBackend writer = withoutBroker("backlog:");
         for (int i = 0; i < 100; i++) {
-            commit(writer, put("a", text("" + i)));
+            commit(writer, put("a", Payload.ofBytes(new byte[300_000])));
         }
         store.redis().call("ZUNIONSTORE", "backlog:outbox", "1", "backlog:outbox", "WEIGHTS", "0"); // makes all overdue
         CompletableFuture<SyncBackend> node = new CompletableFuture<>();
@@ -176,10 +176,9 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     @Test
     @DisplayName("F29: every commit beyond the limit is counted")
     void everyCommitBeyondTheLimitIsCounted() {
-        store.redis().call("HSET", "full:outbox:records", "bytes", String.valueOf((64 << 20) - 5_000));
-        SyncBackend writer = withoutBroker("full:");
+        SyncBackend writer = withoutBroker(restricted("full:").outboxLimit(1 << 20));
         for (int i = 0; i < 600; i++) {
-            commit(writer, SHORT_LOG, put("", text("" + i)));
+            commit(writer, SHORT_LOG, put("", Payload.ofBytes(new byte[10_000])));
         }
 
         KafkaSyncBackend sender = drain("full:");
@@ -275,8 +274,11 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     }
 
     private SyncBackend withoutBroker(String prefix) {
-        SyncBackend writer = restricted(prefix)
-                .withoutSweeps()
+        return withoutBroker(restricted(prefix));
+    }
+
+    private SyncBackend withoutBroker(RedisSyncBackend.Builder builder) {
+        SyncBackend writer = builder.withoutSweeps()
                 .broadcaster(new UnavailableBroadcaster())
                 .build();
         opened.add(0, writer);

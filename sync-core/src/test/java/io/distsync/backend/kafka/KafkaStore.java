@@ -52,6 +52,10 @@ final class KafkaStore implements AutoCloseable {
         return kafka;
     }
 
+    FaultProxy proxy() {
+        return proxy;
+    }
+
     /** Returns the address of the proxy that all Kafka clients use. */
     String bootstrapServers() {
         return "127.0.0.1:" + proxy.port();

@@ -3,10 +3,12 @@ package io.distsync.backend.kafka;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
@@ -58,14 +60,31 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic that can never have enough in-sync replicas is rejected")
-    void topicWithTooFewReplicasIsRejected() throws Exception {
+    @DisplayName("F20: a Kafka topic whose min.insync.replicas exceeds its replicas receives records")
+    void topicWithFewerReplicasThanItsMinimumWorks() throws Exception {
+        String own = "stream_" + TopicNames.escaped(topic);
+        create(own, Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
+        KafkaSyncBackend node = build(builder().topics(Set.of(topic)));
+
+        assertThat(node.awaitTopics(BOUND)).isNull();
+        assertThat(node.broadcaster().send(topic, List.of(change(1))))
+                .succeedsWithin(BOUND)
+                .isEqualTo(true);
+        assertThat(records(own)).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("F20: a value that does not fit a segment of the Kafka topic is not committed")
+    void valueLargerThanASegmentIsRefused() throws Exception {
         create(
                 "stream_" + TopicNames.escaped(topic),
-                Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
+                Map.of("segment.bytes", "1048576", "max.message.bytes", "2000000"));
+        KafkaSyncBackend node = build(builder().topics(Set.of(topic)));
+        assertThat(node.awaitTopics(BOUND)).isNull();
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND))
-                .contains("min.insync.replicas is 2, but it has 1 replicas");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> commit(node, Mutation.put("a", Payload.ofBytes(new byte[1 << 20]))))
+                .withMessageContaining("segment.bytes");
     }
 
     @Test

@@ -43,7 +43,7 @@ class TopicSettingsTest {
                 entry("max.message.bytes", "2000000", ConfigSource.DYNAMIC_TOPIC_CONFIG)));
 
         assertThat(settings.changes(compacted)).isEmpty();
-        assertThat(settings.problem(TopicSettings.values(compacted), 1)).contains("'compact'", "must be 'delete'");
+        assertThat(settings.problem(TopicSettings.values(compacted))).contains("'compact'", "must be 'delete'");
     }
 
     @Test
@@ -55,8 +55,14 @@ class TopicSettingsTest {
 
         for (Config config : List.of(larger, new Config(List.of()))) {
             assertThat(settings.changes(config)).isEmpty();
-            assertThat(settings.problem(TopicSettings.values(config), 1)).isNull();
+            assertThat(settings.problem(TopicSettings.values(config))).isNull();
         }
+    }
+
+    @Test
+    void onlyCompactionIsAnUnsuitablePolicy() {
+        assertThat(settings.problem(Map.of("cleanup.policy", "delete,delete"))).isNull();
+        assertThat(settings.problem(Map.of("cleanup.policy", "delete,compact"))).contains("must be 'delete'");
     }
 
     private static ConfigEntry entry(String name, String value, ConfigSource source) {

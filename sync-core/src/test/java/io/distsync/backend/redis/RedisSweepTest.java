@@ -150,7 +150,7 @@ class RedisSweepTest extends RedisTestCase {
 
     /** Runs {@code due.lua} with a limit of two topics from each index. */
     private static Object listDueTopics() {
-        String script = Objects.requireNonNull(new Scripts("", "watch:", false, false, RedisFixture::onTestClock)
+        String script = Objects.requireNonNull(new Scripts("", "watch:", false, 0, RedisFixture::onTestClock)
                         .forIncarnation("test", List.of())
                         .get(Kind.DUE))
                 .text();

@@ -13,10 +13,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** The key and the position of a change, as the documented headers of its record state them. */
-record ChangedKey(String key, long epoch, long revision) {
+/** The key and the version of a change, as the documented headers of its record state them. */
+record ChangedKey(String key, Version version) {
 
-    private static final Pattern VERSION = Pattern.compile("(\\d+)-(\\d+)-\\p{XDigit}+");
+    private static final Pattern VERSION = Pattern.compile("(\\d+)-(\\d+)-(\\p{XDigit}{1,16})");
 
     /**
      * Reads the headers, or returns {@code null} if the record belongs to another topic.
@@ -38,12 +38,16 @@ record ChangedKey(String key, long epoch, long revision) {
             throw new IllegalArgumentException("sync-version of a record must be epoch-revision-link, but is " + text);
         }
         return new ChangedKey(
-                header(record, "sync-key"), Long.parseLong(version.group(1)), Long.parseLong(version.group(2)));
+                header(record, "sync-key"),
+                new Version(
+                        Long.parseLong(version.group(1)),
+                        Long.parseLong(version.group(2)),
+                        Long.parseUnsignedLong(version.group(3), 16)));
     }
 
-    /** Returns whether a read at the given head has seen this change. */
-    boolean isPartOf(Version head) {
-        return epoch == head.epoch() && revision <= head.revision();
+    /** Returns whether a state with the given version results from this change or from a later one. */
+    boolean isPartOf(Version state) {
+        return version.equals(state) || (version.epoch() == state.epoch() && state.isNewerThan(version));
     }
 
     private static String header(ConsumerRecord<?, ?> record, String name) {

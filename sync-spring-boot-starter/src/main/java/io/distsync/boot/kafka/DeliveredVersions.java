@@ -1,5 +1,6 @@
 package io.distsync.boot.kafka;
 
+import io.distsync.backend.History;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,38 +24,70 @@ final class DeliveredVersions {
     private final Map<String, Version> doubted = new LinkedHashMap<>();
 
     private Version head = Version.ABSENT;
+    private boolean deliveredSinceDoubt;
+    private boolean unverified;
 
-    /** Accepts the head of a read, and returns whether it continues the previous one. Otherwise, all versions are in doubt. */
-    boolean advance(Version next) {
-        boolean continues = next.equals(head) || (next.epoch() == head.epoch() && next.isNewerThan(head));
+    /** Returns the head of the last read. */
+    Version head() {
+        return head;
+    }
+
+    /**
+     * Accepts the head of a read, and returns whether the history has changed. All versions are then in doubt. A failover can keep
+     * the epoch and reach a higher revision again, so only the link of the previous head proves that the new one continues it.
+     *
+     * @param afterPrevious the log after the previous head, or {@code null} if it is unknown
+     */
+    boolean advance(Version next, @Nullable History afterPrevious) {
+        Version previous = head;
         head = next;
-        if (!continues) {
-            List<Map.Entry<String, Version>> entries = new ArrayList<>(delivered.entrySet());
-            Collections.reverse(entries);
-            entries.forEach(entry -> doubted.put(entry.getKey(), entry.getValue()));
+        if (next.equals(previous)) {
+            return false;
         }
-        return continues;
+        if (next.epoch() != previous.epoch()
+                || !next.isNewerThan(previous)
+                || (afterPrevious instanceof History.Gone gone
+                        && previous.revision() >= gone.oldest().revision())) {
+            doubtAll();
+            return true;
+        }
+        // A loss cannot reach back beyond a whole log, so one comparison after the last delivery suffices.
+        unverified |= deliveredSinceDoubt && !(afterPrevious instanceof History.Changes);
+        return false;
+    }
+
+    private void doubtAll() {
+        List<Map.Entry<String, Version>> entries = new ArrayList<>(delivered.entrySet());
+        Collections.reverse(entries);
+        entries.forEach(entry -> doubted.put(entry.getKey(), entry.getValue()));
+        deliveredSinceDoubt = false;
+        unverified = false;
+    }
+
+    /** Puts all versions in doubt if the log had already been trimmed past one of the heads. */
+    void doubtIfUnverified() {
+        if (unverified) {
+            doubtAll();
+        }
     }
 
     /** Records the delivery for a Kafka record. */
     void put(String key, Version version) {
-        doubted.remove(key);
-        delivered.remove(key);
+        remember(key, version);
+        deliveredSinceDoubt = true;
+    }
+
+    private void remember(String key, Version version) {
+        remove(key);
         delivered.put(key, version);
         if (delivered.size() > MAX_KEYS) {
             delivered.remove(delivered.keySet().iterator().next());
         }
     }
 
-    /** Returns a key in doubt. The keys rotate, so that one that always fails cannot block the others. */
     @Nullable
     String nextInDoubt() {
-        if (doubted.isEmpty()) {
-            return null;
-        }
-        String key = doubted.keySet().iterator().next();
-        doubted.put(key, doubted.remove(key));
-        return key;
+        return doubted.isEmpty() ? null : doubted.keySet().iterator().next();
     }
 
     /** Ends the doubt if the stored version is the delivered one, and returns whether it is. */
@@ -64,8 +97,14 @@ final class DeliveredVersions {
 
     /** Records a correction. It stays in doubt, because another consumer may own the key and have delivered a newer state. */
     void correct(String key, Version version) {
-        delivered.replace(key, version);
+        remember(key, version);
         doubted.put(key, version);
+    }
+
+    /** Forgets a key. */
+    void remove(String key) {
+        delivered.remove(key);
+        doubted.remove(key);
     }
 
     boolean isEmpty() {

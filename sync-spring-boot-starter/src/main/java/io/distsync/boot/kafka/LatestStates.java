@@ -3,10 +3,16 @@ package io.distsync.boot.kafka;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
+import io.distsync.backend.History;
 import io.distsync.backend.Selection;
+import io.distsync.boot.internal.kafka.AdapterStatus;
 import io.distsync.boot.internal.kafka.ListenerRetries;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
@@ -34,9 +40,10 @@ import org.slf4j.LoggerFactory;
  * reads have covered.
  *
  * <p>Until the map is closed, the adapter also reads the head of the topic every two seconds. After a failover of the store,
- * it compares the remembered keys with the store, and calls the handler on a background thread for those that differ.
+ * it compares the remembered keys with the store, and calls the handler on a background thread for those that differ. That thread
+ * also retries the keys that the handler has refused or that cannot be decoded. In Kafka mode, such a key degrades the health.
  *
- * <p>Only the headers of a record are used. Calls to the handler never overlap.
+ * <p>Only the headers of a record are used, so the deserializers of the application do not matter. Calls to the handler never overlap.
  *
  * @param <V> the type of the topic's values
  * @since 0.3.0
@@ -58,26 +65,30 @@ public final class LatestStates<V> {
     private final SyncMap<V> map;
     private final BiConsumer<String, Versioned<V>> handler;
     private final Executor later;
+    private final AdapterStatus status;
+
+    /** The context of the map's service, or {@code null} if the application has implemented the map. */
+    private final @Nullable ServiceContext context;
 
     /** Guards the fields below. It is fair, so that records and corrections alternate. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final DeliveredVersions versions = new DeliveredVersions();
-    private long corrections;
+    private boolean historyChanged;
     private long failures;
 
     /** The oldest delivery comes first. */
     private final Map<String, Delivery> deliveries = new LinkedHashMap<>();
 
-    /** A successful call of the handler: the record that caused it, and the head at which the state was read. */
-    private record Delivery(String kafkaTopic, int partition, long offset, Version head) {
+    /** A successful call of the handler: the record that caused it, and the version of the state. */
+    private record Delivery(String kafkaTopic, int partition, long offset, Version state) {
 
         /** A repeated offset is not covered, because the listener or its transaction may have failed after the handler. */
         boolean covers(ConsumerRecord<?, ?> record, ChangedKey change) {
             return record.topic().equals(kafkaTopic)
                     && record.partition() == partition
                     && record.offset() > offset
-                    && change.isPartOf(head);
+                    && change.isPartOf(state);
         }
     }
 
@@ -85,6 +96,8 @@ public final class LatestStates<V> {
         this.later = later;
         this.map = Objects.requireNonNull(map, "map");
         this.handler = Objects.requireNonNull(handler, "handler");
+        this.context = map instanceof RecipeMap<V> own ? own.context() : null;
+        this.status = AdapterStatus.open(map.topic().name(), context == null ? null : context.backend());
     }
 
     /**
@@ -108,7 +121,8 @@ public final class LatestStates<V> {
      * Reads the state of the record's key, and calls the handler on this thread. Records of other topics are ignored.
      * A failure of the read or of the handler propagates, so that the listener container can repeat the record. In Kafka
      * mode, the container of a {@code @KafkaListener} does so without a limit, unless it has an error handler or a transaction
-     * manager.
+     * manager. A failure that containers do not repeat, such as a {@link ClassCastException} or an {@link Error}, is suppressed
+     * in an {@link IllegalStateException}. A state that cannot be decoded is only reported, so that it stops no other key.
      *
      * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
      */
@@ -140,13 +154,39 @@ public final class LatestStates<V> {
 
     private void deliver(String key, ConsumerRecord<?, ?> record) {
         deliveries.remove(key);
-        MapPage<V> page = read(Selection.keys(key));
-        handler.accept(key, stateOf(page));
+        MapPage<V> page = readOrReport(key);
+        if (page == null) {
+            return;
+        }
+        Versioned<V> state = stateOf(page);
+        Throwable failure = callHandler(key, state);
+        if (failure != null) {
+            throw ListenerRetries.repeatable(failure);
+        }
         versions.put(key, versionOf(page));
-        deliveries.put(key, new Delivery(record.topic(), record.partition(), record.offset(), page.head()));
+        deliveries.put(key, new Delivery(record.topic(), record.partition(), record.offset(), state.version()));
         if (deliveries.size() > DeliveredVersions.MAX_KEYS) {
             deliveries.remove(deliveries.keySet().iterator().next());
         }
+    }
+
+    /** Returns the failure of the handler, or {@code null}. */
+    private @Nullable Throwable callHandler(String key, Versioned<V> state) {
+        try {
+            handler.accept(key, state);
+            status.delivered(key);
+            return null;
+        } catch (Throwable e) {
+            fail(key, e);
+            return e;
+        }
+    }
+
+    /** Leaves the key to the next record or check, and returns whether the failure is new. */
+    private boolean fail(String key, Throwable failure) {
+        deliveries.remove(key);
+        versions.remove(key);
+        return status.failed(key, failure);
     }
 
     /** The reference is weak, because an application may discard an adapter without closing its map. */
@@ -162,23 +202,29 @@ public final class LatestStates<V> {
                 more = checkNextKey();
             }
         } catch (ServiceClosedException closed) {
+            status.close();
             return;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.debug("Failed to check the states of topic '{}'", map.topic().name(), e);
         }
         checkLater();
     }
 
-    /** Returns whether another key may need a check now. */
+    /** Returns whether another key may need a check now. Failed keys come last, so that they cannot block a correction. */
     private boolean checkNextKey() {
         lock.lock();
         try {
-            String key = versions.nextInDoubt();
-            if (key == null) {
-                return !versions.isEmpty()
-                        && !advance(map.read(Selection.none()).head());
+            if (versions.nextInDoubt() == null && !versions.isEmpty()) {
+                var unused = read(Selection.none());
+                versions.doubtIfUnverified();
+                historyChanged &= versions.nextInDoubt() != null;
             }
-            MapPage<V> page = read(Selection.keys(key));
+            String doubted = versions.nextInDoubt();
+            String key = doubted == null ? status.nextFailedKey() : doubted;
+            MapPage<V> page = key == null ? null : readOrReport(key);
+            if (key == null || page == null) {
+                return doubted != null;
+            }
             return versions.confirm(key, versionOf(page)) || correct(key, page);
         } finally {
             lock.unlock();
@@ -186,7 +232,8 @@ public final class LatestStates<V> {
     }
 
     private boolean correct(String key, MapPage<V> page) {
-        if (corrections++ == 0) {
+        if (historyChanged) {
+            historyChanged = false;
             LogEvent.LISTENER_STATES_CORRECTED
                     .on(log)
                     .log(
@@ -194,37 +241,61 @@ public final class LatestStates<V> {
                                     + "If the store has lost older commits too, rebuild the derived data",
                             map.topic().name());
         }
-        try {
-            handler.accept(key, stateOf(page));
-        } catch (RuntimeException e) {
-            if (LogEvent.shouldLogOccurrence(++failures)) {
-                LogEvent.LISTENER_CORRECTION_FAILED
-                        .on(log)
-                        .setCause(e)
-                        .log(
-                                "Failed to correct a state of topic '{}'; retrying",
-                                map.topic().name());
-            }
-            return false;
+        Throwable failure = callHandler(key, stateOf(page));
+        if (failure == null) {
+            versions.correct(key, versionOf(page));
+        } else if (LogEvent.shouldLogOccurrence(++failures)) {
+            LogEvent.LISTENER_CORRECTION_FAILED
+                    .on(log)
+                    .setCause(failure)
+                    .log(
+                            "Failed to deliver key '{}' of topic '{}'; retrying",
+                            Text.quote(key),
+                            map.topic().name());
         }
-        versions.correct(key, versionOf(page));
-        return true;
+        return failure == null;
     }
 
+    /** Returns {@code null} if the state cannot be decoded. */
+    private @Nullable MapPage<V> readOrReport(String key) {
+        try {
+            return read(Selection.keys(key));
+        } catch (UndecodableStateException e) {
+            if (fail(key, e)) {
+                LogEvent.LISTENER_STATE_UNDECODABLE
+                        .on(log)
+                        .log(
+                                "LatestStates cannot decode key '{}' of topic '{}', and continues with the other keys: {}",
+                                Text.quote(key),
+                                map.topic().name(),
+                                e.getMessage());
+            }
+            return null;
+        }
+    }
+
+    /** Reads the log after the previous head in the same round trip. */
     private MapPage<V> read(Selection selection) {
+        CompletableFuture<@Nullable History> afterPrevious = readLogAfter(versions.head());
         MapPage<V> page = map.read(selection);
-        advance(page.head());
+        if (versions.advance(page.head(), afterPrevious.join())) {
+            deliveries.clear();
+            historyChanged = versions.nextInDoubt() != null;
+            failures = 0;
+        }
         return page;
     }
 
-    private boolean advance(Version head) {
-        if (versions.advance(head)) {
-            return true;
+    /** The result is {@code null} if the store does not answer. */
+    private CompletableFuture<@Nullable History> readLogAfter(Version position) {
+        if (context == null || position.isAbsent()) {
+            return CompletableFuture.completedFuture(null);
         }
-        deliveries.clear();
-        corrections = 0;
-        failures = 0;
-        return false;
+        CompletableFuture<@Nullable History> result = new CompletableFuture<>();
+        context.backend()
+                .history(map.topic().name(), position, 1)
+                .whenComplete((history, failure) -> result.complete(history));
+        return result.completeOnTimeout(null, context.settings().timeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static Version versionOf(MapPage<?> page) {

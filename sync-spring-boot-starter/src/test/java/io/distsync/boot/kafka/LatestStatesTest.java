@@ -7,6 +7,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
@@ -19,11 +20,18 @@ import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LatestStatesTest {
 
@@ -178,6 +186,65 @@ class LatestStatesTest {
 
             assertThat(received).containsExactly("ghost is absent", "changed=1", "removed=1", "ghost=3");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3_000})
+    @ServerTest
+    @DisplayName("F52: a failover that keeps the epoch is corrected, even if the topic has passed its former revision")
+    void hiddenFailoverIsCorrected(int laterChanges) {
+        try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE);
+                SyncBackend store = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", redis.port()))
+                        .build();
+                SyncService node = SyncService.builder(store)
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            checks.clear();
+            Map<String, Integer> index = new HashMap<>();
+            SyncMap<Integer> stock = node.map(map.topic());
+            LatestStates<Integer> adapter = LatestStates.of(
+                    stock,
+                    (key, state) -> index.compute(key, (same, old) -> state.present() ? state.value() : null),
+                    checks::add);
+            List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();
+            long epoch = stock.put("kept", 0).version().epoch();
+            Stream.of("kv", "stream", "req", "keys")
+                    .forEach(kind -> redis.call("COPY", kind + ":{stock}", "replica:" + kind));
+            List<ConsumerRecord<?, ?>> lost = new ArrayList<>();
+            keys.forEach(key -> lost.add(record(key, stock.put(key, 1).version())));
+            lost.add(record("ghost", stock.put("ghost", 1).version()));
+            lost.forEach(adapter::accept);
+
+            Stream.of("kv", "stream", "req", "keys")
+                    .forEach(kind -> redis.call("RENAME", "replica:" + kind, kind + ":{stock}"));
+            try (SyncService writer =
+                    SyncService.builder(store).timeout(Duration.ofMinutes(1)).build()) {
+                SyncMap<Integer> promoted = writer.map(map.topic());
+                List<ConsumerRecord<?, ?>> records = new ArrayList<>();
+                keys.forEach(key -> records.add(record(key, promoted.put(key, 2).version())));
+                IntStream.rangeClosed(0, laterChanges).forEach(i -> promoted.put("kept", i + 1));
+                assertThat(promoted.read(Selection.none()).head().epoch()).isEqualTo(epoch);
+                records.forEach(adapter::accept);
+            }
+            assertThat(keys).allMatch(key -> Integer.valueOf(2).equals(index.get(key)));
+            checks.remove().run();
+
+            assertThat(index).containsOnlyKeys(keys);
+        }
+    }
+
+    @Test
+    @DisplayName("F52: a key whose record the container has skipped is delivered later")
+    void skippedRecordIsDeliveredByACheck() {
+        failing = true;
+        assertThatThrownBy(() -> states.accept(put("a", 1))).hasMessage("handler failed");
+        checks.remove().run();
+        failing = false;
+
+        checks.remove().run();
+        checks.remove().run();
+
+        assertThat(received).containsExactly("a=1");
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.distsync.boot.internal.kafka;
 
 import io.distsync.Topic;
 import io.distsync.backend.kafka.KafkaSyncBackend;
+import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.SyncOutboxProperties;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
 import io.distsync.boot.internal.AnnotatedTypes;
@@ -15,8 +17,10 @@ import org.apache.kafka.common.KafkaException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
@@ -28,11 +32,24 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  * changes through the brokers of the application's Kafka factories.
  */
 @Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
+@EnableConfigurationProperties(SyncOutboxProperties.class)
 class KafkaBackendConfiguration {
 
     @Bean
     ListenerRetries syncKafkaListenerRetries(ObjectProvider<KafkaListenerEndpointRegistry> registries) {
         return new ListenerRetries(registries);
+    }
+
+    @Bean
+    RawRecordFallback syncKafkaRawRecordFallback(
+            ObjectProvider<ConsumerFactory<?, ?>> consumers,
+            ObjectProvider<AbstractKafkaListenerContainerFactory<?, ?, ?>> containers) {
+        return new RawRecordFallback(consumers, containers);
+    }
+
+    @Bean
+    LatestStatesSection syncLatestStatesSection(KafkaSyncBackend backend) {
+        return new LatestStatesSection(backend);
     }
 
     @Bean
@@ -62,9 +79,12 @@ class KafkaBackendConfiguration {
             DerivedKafkaSettings kafka,
             DeclaredTopics topics,
             SyncProperties properties,
+            SyncOutboxProperties outbox,
             TimeSource time) {
         SyncProperties.Kafka settings = properties.kafka();
-        KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(client.backend(properties, time), kafka.admin())
+        RedisSyncBackend.Builder store = client.backend(properties, time)
+                .outboxLimit(outbox.outboxLimit().toBytes());
+        KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(store, kafka.admin())
                 .producer(kafka.producer())
                 .consumer(kafka.consumer())
                 .properties(settings.properties())

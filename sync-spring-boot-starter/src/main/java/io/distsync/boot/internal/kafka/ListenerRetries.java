@@ -1,6 +1,8 @@
 package io.distsync.boot.internal.kafka;
 
 import io.distsync.internal.log.LogEvent;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,7 @@ import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.ExceptionClassifier;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.listener.RetryListener;
 import org.springframework.kafka.listener.SeekUtils;
@@ -28,6 +31,7 @@ public final class ListenerRetries implements SmartLifecycle {
     private static final ThreadLocal<Boolean> UNLIMITED = ThreadLocal.withInitial(() -> false);
     private static final long FIRST_PAUSE_MILLIS = 10;
     private static final long LONGEST_PAUSE_MILLIS = 10_000;
+    private static final int MAX_CAUSES = 100;
 
     private final Iterable<KafkaListenerEndpointRegistry> registries;
     private volatile boolean running;
@@ -39,6 +43,27 @@ public final class ListenerRetries implements SmartLifecycle {
     /** Sets whether the container of the calling consumer thread repeats failed records without a limit. */
     public static void setUnlimited(boolean value) {
         UNLIMITED.set(value);
+    }
+
+    /**
+     * Returns an exception for which a container repeats the record. An {@link Error} would stop the container, and Spring Kafka's
+     * error handlers skip a record at once if any cause has one of several types, such as {@link ClassCastException}.
+     */
+    public static RuntimeException repeatable(Throwable failure) {
+        if (failure instanceof RuntimeException unchecked && !hasFatalCause(failure)) {
+            return unchecked;
+        }
+        RuntimeException repeatable =
+                new IllegalStateException("the handler of a LatestStates has failed with " + failure);
+        repeatable.addSuppressed(failure);
+        return repeatable;
+    }
+
+    private static boolean hasFatalCause(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> ExceptionClassifier.defaultFatalExceptionsList().stream()
+                        .anyMatch(type -> type.isInstance(cause)));
     }
 
     @Override

@@ -68,9 +68,6 @@ public final class Scripts {
      */
     public record Script(String text, String digest) {}
 
-    /** The memory that the saved commits of one slot may use. The ids in its outbox may use as much again. */
-    public static final int OUTBOX_BYTES = 64 << 20;
-
     /** The size of a page of a snapshot or a log. Only a page with a single entry or commit is larger. */
     public static final int PAGE_BYTES = 512 << 10;
 
@@ -109,19 +106,20 @@ public final class Scripts {
      *
      * @param channel the prefix of all channels
      * @param sharded whether to use sharded channels
-     * @param broadcast whether there is a {@code Broadcaster}. If so, lines that end in {@code -- @channel} are
-     *     removed. Otherwise, lines that end in {@code -- @broadcast} are removed.
+     * @param outboxBytes the limit of each slot's outbox, or 0 if there is no {@code Broadcaster}. With a broadcaster, lines
+     *     that end in {@code -- @channel} are removed. Otherwise, lines that end in {@code -- @broadcast} are removed.
      * @param rewriteScripts rewrites each script; tests use it to control the clock of the server
      */
     public Scripts(
-            String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
+            String prefix, String channel, boolean sharded, long outboxBytes, UnaryOperator<String> rewriteScripts) {
+        boolean broadcast = outboxBytes > 0;
         String otherMode = broadcast ? " -- @channel" : " -- @broadcast";
         String sections = load("common.lua") + load("places.lua");
         UnaryOperator<String> prepare = source -> withoutLines(expandIncludes(source, sections), otherMode)
                 .replace("@prefix@", prefix)
                 .replace("@channel@", channel)
                 .replace("@hex@", HEX)
-                .replace("@outbox-bytes@", Integer.toString(OUTBOX_BYTES))
+                .replace("@outbox-bytes@", Long.toString(outboxBytes))
                 .replace("@page-bytes@", Integer.toString(PAGE_BYTES))
                 .replace("@entry-bytes@", Integer.toString(ENTRY_BYTES))
                 .replace("@id-bytes@", Integer.toString(ID_BYTES))

@@ -129,3 +129,23 @@ end
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
 -- @end
+
+-- the outbox: outbox.lua and unsent.lua ---------------------------------------------------------------------------------
+
+-- Declares outboxLimit, which returns the bytes that an outbox of the given size may use. It leaves a tenth of maxmemory
+-- alone, and takes at most half of what is free beyond that. A server that evicts keys is always full, and spares a tenth.
+-- @section outbox-limit
+local function outboxLimit(size)
+  local info = redis.pcall('INFO', 'memory')
+  local function field(name)
+    return type(info) == 'string' and tonumber(string.match(info, '\n' .. name .. ':(%d+)')) or 0
+  end
+  local most = field('maxmemory')
+  if most == 0 then
+    return @outbox-bytes@
+  end
+  local free = 0.9 * most - field('used_memory') + field('mem_not_counted_for_evict') + size
+  local least = string.find(info, '\nmaxmemory_policy:noeviction', 1, true) and 262144 or most / 10
+  return math.floor(math.min(@outbox-bytes@, math.max(least, free / 2)))
+end
+-- @end

@@ -15,6 +15,9 @@ local function saveUnsent(before)
     return tonumber(string.match(entry[1], '%d+$'))
   end
 
+  -- @include outbox-limit
+  local limit
+
   local function save(entry)
     local member, record = entry[1] .. ' ' .. ARGV[1], entry[2][2]
     local time = redis.call('ZSCORE', outbox, member)
@@ -23,7 +26,9 @@ local function saveUnsent(before)
     end
     local totals = redis.call('HMGET', records, 'bytes', 'lost')
     local bytes = (totals[1] or 0) + #record + 2 * @id-bytes@
-    if bytes <= @outbox-bytes@ then
+    limit = limit or outboxLimit((totals[1] or 0) + waiting * @id-bytes@)
+    waiting = waiting - 1
+    if bytes + waiting * @id-bytes@ <= limit then
       redis.call('ZADD', saved, time, member)
       redis.call('HSET', records, member, record, 'bytes', bytes)
     else

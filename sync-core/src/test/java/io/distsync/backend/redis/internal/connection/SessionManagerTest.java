@@ -34,7 +34,7 @@ class SessionManagerTest extends RedisTestCase {
         ServerSettings settings =
                 new ServerSettings(CALL_TIMEOUT, CALL_TIMEOUT, 0, CALL_TIMEOUT, false, IdentityRule.REQUIRED, true);
         ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false, false);
-        Scripts scripts = new Scripts("", "watch:", false, false, UnaryOperator.identity());
+        Scripts scripts = new Scripts("", "watch:", false, 0, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
         SessionFactory factory = new SessionFactory(connector, scripts, settings);
         sessions = new SessionManager(factory, settings, scheduler, TimeSource.system(), new NoOpListener(), () -> {});

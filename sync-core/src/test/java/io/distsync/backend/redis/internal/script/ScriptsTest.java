@@ -36,7 +36,7 @@ class ScriptsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void scriptsHaveNoPlaceholdersAndNoLinesOfTheOtherMode(boolean broadcast) {
-        Scripts scripts = new Scripts("", "watch:", false, broadcast, UnaryOperator.identity());
+        Scripts scripts = new Scripts("", "watch:", false, broadcast ? 1 << 20 : 0, UnaryOperator.identity());
 
         assertThat(scripts.forIncarnation("a-1", List.of()).values())
                 .allSatisfy(script -> assertThat(script.text())
