@@ -4,6 +4,9 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
@@ -30,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Counts what a node reads from a map that changes between any two pages of a load, by more than its log holds. */
 class BusyMapTest {
@@ -139,6 +144,45 @@ class BusyMapTest {
         assertThat(versionsOf(replica.entries())).isEqualTo(stored());
         assertThat(backend.loads).hasValue(1);
         assertThat(Nodes.listeners(node)).singleElement().matches(listener -> listener.resets() == 1);
+    }
+
+    @Test
+    @DisplayName("F35: the node warns once if a lambda skips changes that neither the buffer nor the log has")
+    void lambdaThatSkipsChangesIsReportedOnce() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distsync");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            MemoryBudget.of(backend).setLimit(1_000);
+            Copy copy = new Copy();
+            AtomicReference<Gate> gate = new AtomicReference<>();
+            map.follow(Scope.entries(), Version.ABSENT, changes -> {
+                Optional.ofNullable(gate.get()).ifPresent(Gate::pass);
+                copy.apply(changes);
+            });
+            eventually().untilAsserted(() -> assertThat(copy.entries).isEqualTo(stored()));
+
+            for (int round = 0; round < 2; round++) {
+                Gate closed = new Gate();
+                gate.set(closed);
+                writer.put("key0", "blocks");
+                closed.awaitArrival();
+                IntStream.range(0, 1_000).forEach(i -> writer.put("key1", "skipped"));
+                closed.open();
+                eventually().untilAsserted(() -> assertThat(copy.entries).isEqualTo(stored()));
+            }
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(Nodes.listeners(node)).singleElement().matches(listener -> listener.resets() >= 2);
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("Topic 'busy'") && line.contains("has missed the changes"))
+                .singleElement()
+                .asString()
+                .contains("the last value of each changed entry");
     }
 
     @Test
