@@ -50,11 +50,23 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
     private @Nullable Tenure<E> tenure;
     private Collection<List<StoredEvent>> following = List.of();
 
-    /** @param outcome completes with the stage or at its time limit. Completing it in another way cancels the stage */
-    private record Effect(String stream, CompletableFuture<?> outcome) {
+    /** @param outcome completes with the stage or at its time limit */
+    private record Effect(String stream, CompletableFuture<?> stage, CompletableFuture<?> outcome) {
+
+        static Effect completed(String stream, CompletableFuture<?> outcome) {
+            return new Effect(stream, outcome, outcome);
+        }
 
         boolean hasSucceeded() {
             return outcome.isDone() && !outcome.isCompletedExceptionally();
+        }
+
+        /** Only the projector cancels, because that runs callbacks of the application. */
+        void cancel() {
+            if (!stage.isDone()) {
+                stage.cancel(true);
+            }
+            outcome.cancel(true);
         }
     }
 
@@ -83,24 +95,29 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
                     .noneMatch(other -> other.stream().equals(event.stream())
                             && !other.outcome().isDone()));
             owner.requireValid();
-            started.put(event.position(), new Effect(event.stream(), start(event, token)));
+            started.put(event.position(), start(event, token));
         }
-        CompletableFuture<?> outcome =
-                Objects.requireNonNull(started.get(event.position())).outcome();
+        Effect effect = Objects.requireNonNull(started.get(event.position()));
         TimeSource time = owner.definition().events().topic().time();
-        long staleNanos =
-                time.nanos() + Projector.POLL_INTERVAL.toNanos(); // The following events may have been erased by then.
-        await(() -> {
-            if (!outcome.isCompletedExceptionally() && time.nanos() - staleNanos < 0) {
-                startFollowing(event, owner);
-            }
-            return outcome.isDone();
-        });
-        started.remove(event.position());
+        long startNanos = time.nanos();
         try {
-            outcome.get();
+            await(() -> {
+                // After a long wait, the following events may have been erased.
+                boolean isPageFresh = time.nanos() - startNanos < Projector.POLL_INTERVAL.toNanos();
+                if (isPageFresh && !effect.outcome().isCompletedExceptionally()) {
+                    startFollowing(event, owner);
+                }
+                return effect.outcome().isDone();
+            });
+            effect.outcome().get();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
             throw e.getCause() instanceof Exception cause ? cause : e;
+        } finally {
+            started.remove(event.position());
+            effect.cancel();
         }
     }
 
@@ -122,12 +139,12 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
                 if (owner.isEnding() || owner.control().hasChangedCommands()) {
                     return;
                 }
-                started.put(next.position(), new Effect(next.stream(), start(next, owner)));
+                started.put(next.position(), start(next, owner));
             }
         }
     }
 
-    private CompletableFuture<?> start(StoredEvent event, Tenure<E> owner) {
+    private Effect start(StoredEvent event, Tenure<E> owner) {
         ProjectionDefinition<E> definition = owner.definition();
         List<RecordedEvent<E>> accepted;
         try {
@@ -135,21 +152,21 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
                     .events()
                     .decode(List.of(event), definition.options().filter());
         } catch (RuntimeException | Error e) {
-            return CompletableFuture.failedFuture(e);
+            return Effect.completed(event.stream(), CompletableFuture.failedFuture(e));
         }
-        return accepted.isEmpty() ? IGNORED : start(accepted.get(0), owner.token());
+        return accepted.isEmpty() ? Effect.completed(event.stream(), IGNORED) : start(accepted.get(0), owner.token());
     }
 
-    private CompletableFuture<?> start(RecordedEvent<E> event, FencingToken token) {
+    private Effect start(RecordedEvent<E> event, FencingToken token) {
         CompletableFuture<?> stage;
         try {
             stage = Objects.requireNonNull(action.handle(event, token), "the handler returned null instead of a future")
                     .toCompletableFuture();
         } catch (Throwable e) {
             if (e instanceof InterruptedException) {
-                Thread.currentThread().interrupt(); // The next wait then cancels the other effects.
+                started.values().forEach(Effect::cancel);
             }
-            return CompletableFuture.failedFuture(e);
+            return Effect.completed(event.stream(), CompletableFuture.failedFuture(e));
         }
         CompletableFuture<?> outcome = stage.copy();
         Scheduler.Cancellable timeout = timer.schedule(
@@ -158,13 +175,10 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
                                 + "; if that is normal, give the handler a longer stall time")),
                 limit);
         var unused = outcome.whenComplete((result, failure) -> {
-            completions.release();
             timeout.cancel();
-            if (!stage.isDone()) {
-                stage.cancel(true);
-            }
+            completions.release();
         });
-        return outcome;
+        return new Effect(event.stream(), stage, outcome);
     }
 
     /** Tests the condition after each completion. An interrupt cancels all effects. */
@@ -176,7 +190,7 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
                 completions.drainPermits();
             }
         } catch (InterruptedException e) {
-            started.values().forEach(effect -> effect.outcome().cancel(true));
+            started.values().forEach(Effect::cancel);
             throw e;
         }
     }
@@ -200,6 +214,7 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
     /** Ends a term. */
     void finish() {
         awaitAll();
+        started.values().forEach(Effect::cancel);
         started.clear();
     }
 
