@@ -81,20 +81,23 @@ public final class Processes implements AutoCloseable {
         command.add(main.getName());
         command.addAll(arguments);
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            // The streams stay apart, because an unfinished line of the error stream would hide a report.
+            Process process = new ProcessBuilder(command).start();
             started.add(process);
-            Thread reader = new Thread(() -> readOutput(process, receiver), "listening-to-" + process.pid());
-            outputReaders.add(reader);
-            reader.start();
+            for (BufferedReader output : List.of(process.inputReader(), process.errorReader())) {
+                Thread reader =
+                        new Thread(() -> readOutput(process, output, receiver), "listening-to-" + process.pid());
+                outputReaders.add(reader);
+                reader.start();
+            }
             return process;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void readOutput(Process process, Consumer<Report> receiver) {
-        try (BufferedReader lines = process.inputReader()) {
+    private void readOutput(Process process, BufferedReader output, Consumer<Report> receiver) {
+        try (BufferedReader lines = output) {
             lines.lines().forEach(line -> {
                 if (line.startsWith(REPORT_PREFIX)) {
                     String[] words = line.substring(REPORT_PREFIX.length()).split(" ", 3);
