@@ -162,6 +162,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.listener.state_undecodable",
             Level.ERROR,
             "a `LatestStates` cannot decode a key, and continues with the others"),
+    LISTENER_STATES_UNDELIVERED(
+            "sync.listener.states_undelivered",
+            Level.ERROR,
+            "the node stops before a `LatestStates` has delivered these keys"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),

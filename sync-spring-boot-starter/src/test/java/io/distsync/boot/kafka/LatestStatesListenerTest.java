@@ -1,5 +1,6 @@
 package io.distsync.boot.kafka;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +16,12 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -37,10 +41,13 @@ import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfigurat
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.support.serializer.ErrorHandlingDeserializer;
 import org.springframework.kafka.support.serializer.JacksonJsonDeserializer;
 
@@ -176,6 +183,25 @@ class LatestStatesListenerTest {
             assertThat(index.failures).isEmpty();
             assertThat(index.cents).hasSize(3);
         });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    @DisplayName("F52: the shutdown logs a key whose record the application's error handler has skipped")
+    void skippedKeyIsLoggedAtShutdown(CapturedOutput output) {
+        CompletableFuture<Void> skipped = new CompletableFuture<>();
+        runner().withBean(
+                        DefaultErrorHandler.class,
+                        () -> new DefaultErrorHandler((record, failure) -> skipped.complete(null)))
+                .run(context -> {
+                    context.getBean(Index.class).failures.addAll(Collections.nCopies(1_000, () -> {
+                        throw new IllegalStateException("the index is down");
+                    }));
+                    context.getBean(SyncService.class).map(PRICES).put("tea", new Price(250));
+                    assertThat(skipped).succeedsWithin(BOUND);
+                });
+
+        assertThat(output).contains("1 undelivered keys of topic 'prices', among them [tea]");
     }
 
     @Test
