@@ -15,7 +15,9 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,6 +76,7 @@ public final class LatestStates<V> {
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final DeliveredVersions versions = new DeliveredVersions();
+    private final ReadAhead<V> ahead;
     private boolean historyChanged;
     private long failures;
 
@@ -97,6 +100,7 @@ public final class LatestStates<V> {
         this.map = Objects.requireNonNull(map, "map");
         this.handler = Objects.requireNonNull(handler, "handler");
         this.context = map instanceof RecipeMap<V> own ? own.context() : null;
+        this.ahead = new ReadAhead<>(map.topic().name());
         this.status = AdapterStatus.open(map.topic().name(), context == null ? null : context.backend());
     }
 
@@ -154,19 +158,32 @@ public final class LatestStates<V> {
 
     private void deliver(String key, ConsumerRecord<?, ?> record) {
         deliveries.remove(key);
-        MapPage<V> page = readOrReport(key);
-        if (page == null) {
+        Versioned<V> state = readFor(record, key);
+        if (state == null) {
             return;
         }
-        Versioned<V> state = stateOf(page);
         Throwable failure = callHandler(key, state);
         if (failure != null) {
             throw ListenerRetries.repeatable(failure);
         }
-        versions.put(key, versionOf(page));
+        versions.put(key, versionOf(state));
         deliveries.put(key, new Delivery(record.topic(), record.partition(), record.offset(), state.version()));
         if (deliveries.size() > DeliveredVersions.MAX_KEYS) {
             deliveries.remove(deliveries.keySet().iterator().next());
+        }
+    }
+
+    /** Returns {@code null} if the state cannot be decoded. */
+    private @Nullable Versioned<V> readFor(ConsumerRecord<?, ?> record, String key) {
+        Versioned<V> known = ahead.take(key);
+        if (known != null) {
+            return known;
+        }
+        try {
+            ahead.keep(readStates(ahead.keysFrom(record, key)));
+            return ahead.take(key);
+        } catch (UndecodableStateException | IllegalArgumentException e) { // The cause may be a later record.
+            return readOrReport(key);
         }
     }
 
@@ -221,17 +238,17 @@ public final class LatestStates<V> {
             }
             String doubted = versions.nextInDoubt();
             String key = doubted == null ? status.nextFailedKey() : doubted;
-            MapPage<V> page = key == null ? null : readOrReport(key);
-            if (key == null || page == null) {
+            Versioned<V> state = key == null ? null : readOrReport(key);
+            if (key == null || state == null) {
                 return doubted != null;
             }
-            return versions.confirm(key, versionOf(page)) || correct(key, page);
+            return versions.confirm(key, versionOf(state)) || correct(key, state);
         } finally {
             lock.unlock();
         }
     }
 
-    private boolean correct(String key, MapPage<V> page) {
+    private boolean correct(String key, Versioned<V> state) {
         if (historyChanged) {
             historyChanged = false;
             LogEvent.LISTENER_STATES_CORRECTED
@@ -241,9 +258,9 @@ public final class LatestStates<V> {
                                     + "If the store has lost older commits too, rebuild the derived data",
                             map.topic().name());
         }
-        Throwable failure = callHandler(key, stateOf(page));
+        Throwable failure = callHandler(key, state);
         if (failure == null) {
-            versions.correct(key, versionOf(page));
+            versions.correct(key, versionOf(state));
         } else if (LogEvent.shouldLogOccurrence(++failures)) {
             LogEvent.LISTENER_CORRECTION_FAILED
                     .on(log)
@@ -257,9 +274,9 @@ public final class LatestStates<V> {
     }
 
     /** Returns {@code null} if the state cannot be decoded. */
-    private @Nullable MapPage<V> readOrReport(String key) {
+    private @Nullable Versioned<V> readOrReport(String key) {
         try {
-            return read(Selection.keys(key));
+            return readStates(List.of(key)).get(key);
         } catch (UndecodableStateException e) {
             if (fail(key, e)) {
                 LogEvent.LISTENER_STATE_UNDECODABLE
@@ -276,6 +293,7 @@ public final class LatestStates<V> {
 
     /** Reads the log after the previous head in the same round trip. */
     private MapPage<V> read(Selection selection) {
+        ahead.clear();
         CompletableFuture<@Nullable History> afterPrevious = readLogAfter(versions.head());
         MapPage<V> page = map.read(selection);
         if (versions.advance(page.head(), afterPrevious.join())) {
@@ -298,16 +316,17 @@ public final class LatestStates<V> {
         return result.completeOnTimeout(null, context.settings().timeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static Version versionOf(MapPage<?> page) {
-        return page.entries().isEmpty()
-                ? Version.ABSENT
-                : page.entries().get(0).versioned().version();
+    @SuppressWarnings("NullAway") // The value of an absent entry may be null.
+    private Map<String, Versioned<V>> readStates(List<String> keys) {
+        MapPage<V> page = read(Selection.keys(keys));
+        Map<String, Versioned<V>> states = new HashMap<>();
+        page.entries().forEach(entry -> states.put(entry.key(), entry.versioned()));
+        keys.forEach(key -> states.computeIfAbsent(
+                key, absent -> new Versioned<>(map.topic().initial(), page.head(), false)));
+        return states;
     }
 
-    @SuppressWarnings("NullAway") // The value of an absent entry may be null.
-    private Versioned<V> stateOf(MapPage<V> page) {
-        return page.entries().isEmpty()
-                ? new Versioned<>(map.topic().initial(), page.head(), false)
-                : page.entries().get(0).versioned();
+    private static Version versionOf(Versioned<?> state) {
+        return state.present() ? state.version() : Version.ABSENT;
     }
 }

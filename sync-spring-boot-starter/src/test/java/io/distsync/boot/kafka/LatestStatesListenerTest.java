@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -46,8 +48,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.serializer.ErrorHandlingDeserializer;
 import org.springframework.kafka.support.serializer.JacksonJsonDeserializer;
 
@@ -153,6 +157,35 @@ class LatestStatesListenerTest {
         prices.remove("key-0");
 
         eventually().untilAsserted(() -> assertThat(index.cents).hasSize(199));
+    }
+
+    @Test
+    void recordsOfAPollShareTheirReads() {
+        runner().withPropertyValues("spring.kafka.listener.auto-startup=false", "sync.kafka.broker-wait=20s")
+                .run(context -> {
+                    SyncMap<Price> prices = context.getBean(SyncService.class).map(PRICES);
+                    for (int commit = 0; commit < 20; commit++) {
+                        IntStream numbers = IntStream.range(100 * commit, 100 * commit + 100);
+                        prices.commit(puts -> numbers.forEach(i -> puts.put("key-" + i, new Price(i))));
+                    }
+                    prices.remove("key-1");
+                    redis.call("CONFIG", "RESETSTAT");
+
+                    context.getBean(KafkaListenerEndpointRegistry.class)
+                            .getListenerContainers()
+                            .forEach(MessageListenerContainer::start);
+
+                    Index index = context.getBean(Index.class);
+                    eventually().until(() -> index.acceptedOffsets.contains(2_000L));
+                    Matcher scripts = Pattern.compile("cmdstat_evalsha:calls=(\\d+)")
+                            .matcher(String.valueOf(redis.call("INFO", "commandstats")));
+                    assertThat(scripts.find()).isTrue();
+                    assertThat(Integer.parseInt(scripts.group(1))).isLessThan(1_000);
+                    assertThat(index.cents)
+                            .hasSize(1_999)
+                            .containsEntry("key-1999", 1_999)
+                            .doesNotContainKey("key-1");
+                });
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.springframework.kafka.support.serializer.SerializationUtils;
  * Lets the records for a {@code LatestStates} pass deserializers that the application has chosen for its own records. If a deserializer
  * fails, the listener receives the key as text and the value as bytes. The adapter reads neither.
  *
- * <p>This class wraps the consumer, because a factory can hold deserializers that no property overrides.
+ * <p>This class wraps the consumer, because a factory can hold deserializers that no property overrides. The wrapper also sets the {@link LastPoll}.
  */
 final class RawRecordFallback implements SmartInitializingSingleton {
 
@@ -69,8 +69,15 @@ final class RawRecordFallback implements SmartInitializingSingleton {
         if (AdapterStatus.all().isEmpty()) {
             return consumer;
         }
-        ProxyFactory proxy = new ProxyFactory(Consumer.class, (MethodInterceptor)
-                call -> call.getMethod().getName().equals("poll") ? poll(consumer, call) : call.proceed());
+        ProxyFactory proxy = new ProxyFactory(Consumer.class, (MethodInterceptor) call -> {
+            if (!call.getMethod().getName().equals("poll")) {
+                return call.proceed();
+            }
+            LastPoll.set(null);
+            ConsumerRecords<Object, Object> records = poll(consumer, call);
+            LastPoll.set(records);
+            return records;
+        });
         proxy.setTarget(consumer);
         return (Consumer<Object, Object>) proxy.getProxy();
     }
