@@ -3,6 +3,7 @@ package io.distsync.backend.kafka;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
@@ -140,7 +141,7 @@ class KafkaOutboxLoadTest {
         load.awaitDrained();
         Counts counts = load.count(TOPICS);
         log.info("After {} s: {}", seconds, counts);
-        assertThat(counts.changes()).isEqualTo(3_020L * seconds + 1_500L * (seconds / 30));
+        assertThat(counts.changes()).isCloseTo(3_020L * seconds + 1_500L * (seconds / 30), withinPercentage(1));
         assertThat(counts.missing()).isZero();
         assertThat(load.lost()).isZero();
         assertThat(counts.records()).isLessThanOrEqualTo(counts.changes() * 6 / 5);

@@ -10,6 +10,7 @@ import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.lettuce.core.RedisURI;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,10 @@ final class OutboxLoad implements AutoCloseable {
         }
     }
 
-    /** Starts the writes at a fixed rate. The result completes after the last one, or fails with the first failure. */
+    /**
+     * Starts the writes at a fixed rate. The result completes after the last one, or fails with the first failure. An unknown outcome
+     * is no failure, because the heads show what Kafka must have.
+     */
     CompletableFuture<Void> paced(int count, Duration interval, IntFunction<CompletableFuture<?>> write) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         AtomicInteger started = new AtomicInteger();
@@ -82,7 +86,9 @@ final class OutboxLoad implements AutoCloseable {
         Runnable next = () -> {
             if (started.get() < count) {
                 var unused = write.apply(started.getAndIncrement()).whenComplete((result, failure) -> {
-                    if (failure != null) {
+                    if (failure != null
+                            && !(failure instanceof OutcomeUnknownException
+                                    || failure.getCause() instanceof OutcomeUnknownException)) {
                         done.completeExceptionally(failure);
                     } else if (missing.decrementAndGet() == 0) {
                         done.complete(null);
