@@ -57,6 +57,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.redis.replicas", "0"),
             Map.entry("sync.redis.replica-timeout", "500ms"),
             Map.entry("sync.kafka.create-topics", "true"),
+            Map.entry("sync.kafka.outbox-limit", "128MB"),
             Map.entry("sync.kafka.partitions", "6"),
             Map.entry("sync.kafka.replication-factor", "0"),
             Map.entry("sync.kafka.retention", "none"),

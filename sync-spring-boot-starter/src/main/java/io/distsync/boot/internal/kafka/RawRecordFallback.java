@@ -18,7 +18,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -122,9 +121,16 @@ final class RawRecordFallback implements SmartInitializingSingleton {
                 ConsumerRecord.NULL_SIZE,
                 ConsumerRecord.NULL_SIZE,
                 topicOf(failure.headers()),
-                value == null ? null : Utils.toArray(value.duplicate().rewind()),
+                value == null ? null : bytesOf(value),
                 failure.headers(),
                 Optional.empty());
+    }
+
+    /** The deserializer may have moved the position of the buffer. */
+    private static byte[] bytesOf(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.limit()];
+        buffer.get(0, bytes);
+        return bytes;
     }
 
     /** Replaces the records that an {@code ErrorHandlingDeserializer} has marked, which the container would skip. */

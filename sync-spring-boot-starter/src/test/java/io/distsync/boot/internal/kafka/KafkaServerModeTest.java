@@ -121,6 +121,26 @@ class KafkaServerModeTest {
     }
 
     @Test
+    void outboxKeepsToItsLimitAndDegradesTheHealth() {
+        String fill = "for i = 1, 10000 do redis.call('ZADD', KEYS[1], 9e12, '1-' .. i .. ' topic') end";
+        redis.call("EVAL", fill, "1", "limited:outbox");
+
+        on(kafka)
+                .withPropertyValues("sync.prefix=limited:", "sync.kafka.outbox-limit=1MB")
+                .run(context -> {
+                    eventually()
+                            .untilAsserted(() -> assertThat(
+                                            health(context).getDetails().get("broadcast"))
+                                    .asString()
+                                    .contains("pending=8192", "of its 1048576 bytes"));
+                    assertThat(health(context).getStatus().getCode()).isEqualTo("DEGRADED");
+                });
+        on(kafka)
+                .withPropertyValues("sync.kafka.outbox-limit=1KB")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("must be from 1MB to 1TB"));
+    }
+
+    @Test
     void contextsShareTheStateAndBroadcastItsChanges() {
         ApplicationContextRunner runner =
                 on(kafka).withPropertyValues("sync.prefix=shared:", "sync.kafka.topics=app_state");
