@@ -69,6 +69,7 @@ BEGIN
         v_earlier := v_earlier || place.keys;
         IF v_used AND p_committed THEN -- a renewal may have moved the row
             DELETE FROM sync_place WHERE topic = p_topic AND deadline > v_now AND sender = p_sender AND sequence = place.sequence;
+            PERFORM sync_lock_release(p_topic, p_keys);
             CONTINUE;
         ELSIF v_used AND NOT place.overtaken THEN
             UPDATE sync_place SET overtaken = true WHERE ctid = place.id;

@@ -36,6 +36,11 @@ final class CountedTurns extends ForwardingSyncBackend {
             }
 
             @Override
+            public Optional<CompletionStage<Optional<Page>>> awaitRemovals(QueuedEntry entry) {
+                return store.awaitRemovals(entry);
+            }
+
+            @Override
             public void leave(Place place) {
                 store.leave(place);
             }

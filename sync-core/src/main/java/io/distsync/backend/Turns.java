@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletionStage;
  *   <li>Its sender {@linkplain #leave leaves}.
  *   <li>Its latest {@linkplain #request request} is older than {@link #PLACE_LIFETIME}.
  * </ul>
+ *
+ * <p>Locks and semaphores keep their queues in entries instead. A store may let them {@linkplain #awaitRemovals wait} as places do.
  *
  * <p>Places are not entries: they use no revision, and no read, feed or backup shows them. The methods are thread-safe and do not
  * block. To implement this interface, extend {@code io.distsync.backend.support.AbstractTurns}.
@@ -50,6 +53,50 @@ public interface Turns {
 
     /** Ends the place if it exists. A failure is not reported, because the place expires anyway. */
     void leave(Place place);
+
+    /**
+     * Waits in the store until the entry of a lock or a semaphore may be able to proceed, and then reads its selection. This call
+     * replaces a subscription and a read. The wait is only advice, and the caller decides by the page. The wait ends when:
+     *
+     * <ul>
+     *   <li>the range of the blockers has fewer entries than its limit, or the waiting entry is gone;
+     *   <li>a selected entry that sorts before that range, such as a capacity, is newer than the known head; or
+     *   <li>a time of the backend's choice has passed, which is at most about a second.
+     * </ul>
+     *
+     * <p>The call also declares that the followers of the topic are waiters, which only await the removal of earlier entries. They
+     * may then receive sequential puts, and the deletes that none of them awaits, as late as after a lost notification.
+     *
+     * @return empty if the backend cannot wait at present, which is the default. The stage does not fail, but has no page if the wait
+     *     or the read has failed
+     * @since 0.4.0
+     */
+    default Optional<CompletionStage<Optional<Page>>> awaitRemovals(QueuedEntry entry) {
+        return Optional.empty();
+    }
+
+    /**
+     * An entry that waits in a queue of sequential keys.
+     *
+     * @param known the head of the page that has shown the blockers
+     * @param blockers a range of earlier entries, whose limit is the number of them that certainly blocks this entry
+     * @param exclusive whether all later entries wait for this one, so that none of them watches an earlier one
+     * @param selection the entries to read after the wait
+     * @since 0.4.0
+     */
+    record QueuedEntry(
+            String topic,
+            String key,
+            Version known,
+            Selection.Range blockers,
+            boolean exclusive,
+            Selection.Range selection) {
+
+        public QueuedEntry {
+            Limits.checkTopic(topic);
+            Limits.checkKey(key);
+        }
+    }
 
     /**
      * A position in the queue of a topic.

@@ -9,11 +9,13 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.queue.Contender;
 import io.distsync.internal.queue.LockRequest;
+import io.distsync.internal.queue.QueueEntry;
 import io.distsync.internal.queue.QueueRule;
 import io.distsync.internal.queue.Waiter;
 import io.distsync.version.Version;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -68,14 +70,14 @@ final class PermitWaiter extends Waiter {
             if (entry.key().equals(SyncSemaphore.CAPACITY)) {
                 capacity = semaphore.onCapacity(entry.value());
                 near = true;
-                proceed(QueueRule.forPermits(position(), page, capacity));
+                proceed(page, QueueRule.forPermits(position(), page, capacity));
                 return;
             }
         }
         // Either the store has no capacity yet, or the page ends before the start of the queue.
         whenReplied(semaphore.loadCapacity(), loaded -> {
             capacity = loaded;
-            proceed(QueueRule.forPermitsOnPartialPage(position(), page, loaded));
+            proceed(page, QueueRule.forPermitsOnPartialPage(position(), page, loaded));
         });
     }
 
@@ -91,6 +93,22 @@ final class PermitWaiter extends Waiter {
         return usesView
                 ? semaphore.view().watch(position().key(), this)
                 : queue().map().follow(Scope.keys(keys), Version.ABSENT, new NearestWatch(keys.size(), capacity));
+    }
+
+    /** Each earlier entry has at least one permit. If the blockers are all earlier entries, one of them must also leave. */
+    @Override
+    protected Optional<Selection.Range> blockingRange(List<MapEntry<Contender>> blockers) {
+        int filling = capacity - position().contender().permits() + 1;
+        int blocking = near ? Math.min(filling, blockers.size()) : filling;
+        return blocking < 1
+                ? Optional.empty()
+                : Optional.of(new Selection.Range(
+                        QueueEntry.KEY_PREFIX, position().key(), blocking, Selection.Order.DESCENDING));
+    }
+
+    @Override
+    protected boolean isExclusive() {
+        return false;
     }
 
     @Override

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -64,6 +66,50 @@ class PostgresMigrationReleaseTest {
                             () -> assertThat(running.receivedValues("state")).isEqualTo(all));
             assertThat(current.head("state").epoch()).isEqualTo(epoch);
         }
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("laterReleases")
+    void publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer(Release release) {
+        PostgresServer server =
+                PostgresServer.builder().setting("track_functions", "pl").start();
+        try (PostgresStore store = new PostgresStore(server);
+                Processes processes = new Processes()) {
+            List<Node> nodes = Stream.of(release, Release.current(), Release.current())
+                    .map(version -> {
+                        Node node = NodeProcess.launch(processes, version, store.arguments());
+                        eventually().untilAsserted(() -> node.head("probe"));
+                        return node;
+                    })
+                    .toList();
+            nodes.get(0).listen("state");
+            AtomicLong updates = new AtomicLong();
+
+            eventually().until(() -> {
+                onAll(nodes, node -> node.incrementLocked("guarded", "guard", 20));
+                onAll(nodes, node -> node.increment("state", 20));
+                updates.addAndGet(20L * nodes.size());
+                return "2"
+                        .equals(
+                                server.query(
+                                        "postgres",
+                                        "SELECT count(*) FROM pg_stat_user_functions"
+                                                + " WHERE funcname IN ('sync_await_turn', 'sync_await_removals') AND calls >= 20"));
+            });
+
+            assertThat(nodes.get(0).stored("guarded")).containsEntry("", updates.toString());
+            List<Long> all = LongStream.rangeClosed(1, updates.get()).boxed().toList();
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(nodes.get(0).receivedValues("state")).isEqualTo(all));
+        }
+    }
+
+    private static void onAll(List<Node> nodes, Consumer<Node> work) {
+        nodes.stream()
+                .map(node -> CompletableFuture.runAsync(() -> work.accept(node), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     @ParameterizedTest(name = "release {0}")

@@ -56,12 +56,17 @@ public final class QueueRule {
      */
     public static Step forLockAfterJoin(
             Position self, MapPage<Contender> tail, Predicate<MapEntry<Contender>> handedOff) {
-        for (MapEntry<Contender> entry : tail.entries()) {
+        return hasOwnEntry(self, tail) ? forLock(self, self.key(), tail, handedOff) : new Step.Read(self.key());
+    }
+
+    /** Returns whether the page proves that the waiter's entry still existed. */
+    static boolean hasOwnEntry(Position self, MapPage<Contender> page) {
+        for (MapEntry<Contender> entry : page.entries()) {
             if (entry.key().equals(self.key()) && entry.versioned().version().equals(self.version())) {
-                return forLock(self, self.key(), tail, handedOff);
+                return true;
             }
         }
-        return new Step.Read(self.key());
+        return false;
     }
 
     /**

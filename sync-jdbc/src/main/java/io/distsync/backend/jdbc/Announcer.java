@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,6 +21,23 @@ import java.util.concurrent.TimeUnit;
  * @see Notice
  */
 final class Announcer {
+
+    /** When the other nodes receive the notice of a commit. */
+    enum Timing {
+        NOW,
+
+        /** The commit that ends this node's turn will send a later head. */
+        END_OF_TURN,
+
+        /** The call itself has sent the head. */
+        SENT,
+
+        /** No follower needs the commit before its next heartbeat. */
+        NEVER
+    }
+
+    /** Limits the wait for the end of a turn, whose next function may be slow and whose last commit may fail. */
+    private static final Duration MAX_DEFERRAL = Duration.ofMillis(20);
 
     private static final Duration INTERVAL = Duration.ofMillis(5);
 
@@ -32,6 +50,11 @@ final class Announcer {
     private final Workers workers;
     private final Feeds feeds;
     private final Scheduler scheduler;
+
+    /** The latest head of each topic whose notice waits for the end of a turn. */
+    private final Map<String, Deferred> deferred = new ConcurrentHashMap<>();
+
+    private record Deferred(Version head, Scheduler.Cancellable timer) {}
 
     // The monitor of this object guards these fields.
     private Map<String, List<Notice>> pending = new HashMap<>();
@@ -50,18 +73,17 @@ final class Announcer {
         announceToOthers(Notice.ofHead(topic, head));
     }
 
-    /**
-     * Announces the result of a commit of this node. The followers on this node receive its changes directly.
-     *
-     * @param sent whether the call itself has sent the head to the other nodes
-     */
-    void announce(String topic, Commit commit, CommitResult result, boolean sent) {
+    /** Announces the result of a commit of this node. The followers on this node receive its changes directly. */
+    void announce(String topic, Commit commit, CommitResult result, Timing timing) {
         if (result instanceof CommitResult.Committed committed) {
             List<Change> changes =
                     LogRecord.changes(committed.outcomes(), commit.options().logPayloads());
             if (!changes.isEmpty()) {
-                if (!sent) {
-                    announceToOthers(Notice.ofCommit(topic, changes));
+                switch (timing) {
+                    case NOW -> announceToOthers(Notice.ofCommit(topic, changes));
+                    case END_OF_TURN -> defer(topic, committed.head());
+                    case SENT -> dropDeferred(topic, committed.head());
+                    case NEVER -> {}
                 }
                 feeds.ifFollowed(topic, feed -> feed.onCommit(changes));
             }
@@ -70,6 +92,28 @@ final class Announcer {
             }
         } else {
             feeds.ifFollowed(topic, feed -> feed.onAnnounced(result.head()));
+        }
+    }
+
+    private void defer(String topic, Version head) {
+        deferred.compute(
+                topic,
+                (same, earlier) -> earlier == null
+                        ? new Deferred(head, scheduler.schedule(() -> sendDeferred(topic), MAX_DEFERRAL))
+                        : new Deferred(head.isNewerThan(earlier.head()) ? head : earlier.head(), earlier.timer()));
+    }
+
+    private void dropDeferred(String topic, Version sent) {
+        Deferred waiting = deferred.get(topic);
+        if (waiting != null && sent.isNewerThan(waiting.head()) && deferred.remove(topic, waiting)) {
+            waiting.timer().cancel();
+        }
+    }
+
+    private void sendDeferred(String topic) {
+        Deferred waiting = deferred.remove(topic);
+        if (waiting != null) {
+            announceToOthers(Notice.ofHead(topic, waiting.head()));
         }
     }
 
@@ -85,6 +129,7 @@ final class Announcer {
 
     /** Waits until every announced head has been sent, or the timeout has elapsed. */
     synchronized void awaitSent(Duration timeout) throws InterruptedException {
+        deferred.keySet().forEach(this::sendDeferred);
         long deadline = System.nanoTime() + timeout.toNanos();
         while (active && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());

@@ -81,6 +81,11 @@ final class Database {
         return layout >= 2;
     }
 
+    /** Returns whether the store has at least layout 3, and thus waits in the server. */
+    boolean hasLayoutThree() {
+        return layout >= 3;
+    }
+
     /**
      * Opens a connection and checks its database.
      *

@@ -190,6 +190,9 @@ interface Dialect {
     /** Sends a message to the connections that listen to a channel. */
     void send(Connection connection, String channel, List<String> lines) throws SQLException;
 
+    /** Returns whether a pooler has accepted the connection, in any of its modes. */
+    boolean isPooled();
+
     /** Returns whether a pooler moves these connections between sessions of the server. It may miss that under load. */
     boolean sharesSessions(Connection first, Connection second) throws SQLException;
 

@@ -214,6 +214,7 @@ final class Monitor {
                 pause(min(tick, pollPause(duration)));
             }
         }
+        turns.setListening(false);
     }
 
     /**

@@ -28,6 +28,7 @@ final class PoolSize {
     /** Whether the room was measured after the pool became busy. Many nodes may have started since an earlier time. */
     private boolean measured;
 
+    private boolean waitConnection;
     private boolean overlapping;
     private boolean busy;
     private long pressureNanos;
@@ -67,6 +68,16 @@ final class PoolSize {
         return room.free() > room.nodes();
     }
 
+    /** Returns whether the share of the node covers opening a {@link WaitConnection}, or keeping the open one. */
+    boolean affordsWaitConnection() {
+        return further(waitConnection ? FREE_TO_KEEP : FREE_TO_GROW) > 0;
+    }
+
+    /** Records whether a {@link WaitConnection} takes a part of the share. */
+    void setWaitConnection(boolean open) {
+        waitConnection = open;
+    }
+
     /** Returns the size up to which waiting calls may open connections. */
     int toGrow() {
         return share(FREE_TO_GROW);
@@ -78,6 +89,10 @@ final class PoolSize {
     }
 
     private int share(int freeForEach) {
-        return busy && (measured || !adaptive) ? 1 + room.free() / (freeForEach * room.nodes()) : 1;
+        return busy && (measured || !adaptive) ? Math.max(1, further(freeForEach) + (waitConnection ? 0 : 1)) : 1;
+    }
+
+    private int further(int freeForEach) {
+        return room.free() / (freeForEach * room.nodes());
     }
 }

@@ -83,7 +83,17 @@ final class PostgresArguments {
                     .bytes(null)
                     .integer(0);
         }
-        Selection.Range range = (Selection.Range) selection;
+        return byteArrays(null).range((Selection.Range) selection);
+    }
+
+    /** Binds the bounds and the limit of a selection. */
+    PostgresArguments range(Selection.Range range) throws SQLException {
+        return bounds(range)
+                .integer(range.order() == Selection.Order.ASCENDING ? range.limit() + 1 : -range.limit() - 1);
+    }
+
+    /** Binds the inclusive lower bound and the exclusive upper bound. */
+    PostgresArguments bounds(Selection.Range range) throws SQLException {
         boolean ascending = range.order() == Selection.Order.ASCENDING;
         String low = range.prefix();
         String high = KeyRange.upperBound(range.prefix());
@@ -93,10 +103,7 @@ final class PostgresArguments {
         } else if (after != null && !ascending && (high == null || after.compareTo(high) < 0)) {
             high = after;
         }
-        return byteArrays(null)
-                .bytes(StoredText.encode(low))
-                .bytes(high == null ? null : StoredText.encode(high))
-                .integer(ascending ? range.limit() + 1 : -range.limit() - 1);
+        return bytes(StoredText.encode(low)).bytes(high == null ? null : StoredText.encode(high));
     }
 
     /** Binds the arguments of {@code sync_commit} from the request id to the selection. The binder supplies the known epoch. */

@@ -24,8 +24,8 @@ import org.springframework.util.unit.DataSize;
  *     created in the current schema.
  * @param createSchema Whether to create or migrate the tables and functions at startup, after Flyway, Liquibase and SQL scripts
  *     have run.
- * @param connections Maximum number of connections for reads and commits. A node opens up to three more, for renewals,
- *     locked topics and notifications. From 1 to 64. Defaults to 4, or fewer while the server has few free connections.
+ * @param connections Maximum number of connections for reads and commits. A node opens up to four more, for renewals,
+ *     locked topics, waits and notifications. From 1 to 64. Defaults to 4, or fewer while the server has few free connections.
  * @param timeout Time that one attempt waits for a connection, and then for its reply. From 100ms to 5m.
  * @param transactionIdleTimeout Time that a transaction of the application may stay idle once it has locked a topic or
  *     a fence. The server then ends its session. From 100ms to 1h. Defaults to the limit of the session, role or

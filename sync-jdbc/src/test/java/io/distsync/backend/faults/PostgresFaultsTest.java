@@ -58,6 +58,18 @@ class PostgresFaultsTest extends StoreFaultScenarios {
     }
 
     @Test
+    @DisplayName("an operator ends the calls that wait in the server")
+    void endedWaits() throws Exception {
+        runScenario(Settings.DEFAULT, NO_LOSS, (run, random) -> {
+            for (int i = 0; i < 10; i++) {
+                String signal = i % 2 == 0 ? "pg_cancel_backend" : "pg_terminate_backend";
+                eventually().until(() -> postgres(run).signal(signal, "query LIKE '%.sync_await_turn%'") > 0);
+                run.awaitEachNode(10);
+            }
+        });
+    }
+
+    @Test
     @DisplayName("one process of the server is killed")
     void crashedSession() throws Exception {
         runScenario(Settings.DEFAULT, NO_LOSS, (run, random) -> {

@@ -27,6 +27,19 @@ class PoolSizeTest {
         assertThat(size.toKeep()).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, 1, true, 3", "77, 10, true, 2", "59, 19, true, 1", "37, 30, false, 1"})
+    void aWaitConnectionCountsAgainstTheShare(int free, int nodes, boolean affordable, int remaining) {
+        size.update(true, 0);
+        size.update(true, SECOND);
+        size.setRoom(new Dialect.Room(free, nodes));
+        assertThat(size.affordsWaitConnection()).isEqualTo(affordable);
+
+        size.setWaitConnection(true);
+
+        assertThat(size.toGrow()).isEqualTo(remaining);
+    }
+
     @Test
     void rareOverlapsDoNotMakeAPoolBusy() {
         for (long now = 0; now < 100 * SECOND; now += SECOND) {

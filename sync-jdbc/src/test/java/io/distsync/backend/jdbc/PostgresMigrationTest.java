@@ -144,7 +144,7 @@ class PostgresMigrationTest {
                 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA shop TO %1$s;
                 RESET ROLE; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO %1$s_stranger""".formatted(user, PostgresScript.LAYOUT_1.text()));
 
-        execute("SET search_path = shop;" + PostgresScript.LAYOUT_2.text());
+        execute("SET search_path = shop;" + PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text());
 
         assertThat(server.query(database, """
                 SELECT (SELECT count(DISTINCT (relowner, relacl::text)) FROM pg_class WHERE relnamespace = shop AND relkind = 'r')
@@ -174,6 +174,19 @@ class PostgresMigrationTest {
     }
 
     @Test
+    void replacedFunctionsKeepTheirSettings() {
+        execute(PostgresScript.LAYOUT_2.text() + "CREATE TABLE settings AS SELECT oid, proconfig FROM pg_proc");
+
+        execute(PostgresScript.LAYOUT_3.text());
+
+        assertThat(server.query(
+                        database,
+                        "SELECT string_agg(proname, ' ') FROM pg_proc p JOIN settings s USING (oid)"
+                                + " WHERE p.proconfig IS DISTINCT FROM s.proconfig"))
+                .isNull();
+    }
+
+    @Test
     void nodeMigratesLayoutTwo() {
         execute(PostgresScript.LAYOUT_2.text());
 
@@ -190,6 +203,19 @@ class PostgresMigrationTest {
                 "TRUNCATE sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_eviction, sync_place; SELECT sync_initialize()");
 
         startAndTakeATurn(user);
+    }
+
+    @Test
+    @FullBuildTest
+    void dumpOfLayoutTwoReplacesAStoreOfLayoutThree() {
+        execute(PostgresScript.LAYOUT_2.text());
+        String dump = server.dump(database, "--clean", "--if-exists");
+        execute(PostgresScript.LAYOUT_3.text());
+
+        server.restore(database, dump);
+
+        startAndTakeATurn(user);
+        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("2");
     }
 
     @Test

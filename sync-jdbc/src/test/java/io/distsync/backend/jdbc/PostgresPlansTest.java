@@ -116,12 +116,14 @@ class PostgresPlansTest {
             }
             work(service, backend, "before");
             commitGroup(session, "before");
+            waitInServer(session, 1);
             server.execute(database, GROW);
             if (analyzed == Analyzed.LARGE) {
                 analyze(server, database);
             }
             work(service, backend, "after");
             commitGroup(session, "after");
+            waitInServer(session, 2);
         }
         long rows = rowsRead(server, database);
         System.out.printf("%s, analyzed %s: %d rows read%n", server, analyzed, rows);
@@ -205,6 +207,22 @@ class PostgresPlansTest {
                             return dialect.commitGroup(session, List.of(new Dialect.Put("map", commit)), locking)
                                     .containsKey("map");
                         });
+    }
+
+    /** A single node never waits for another one, so a session of the test does. */
+    private static void waitInServer(Connection session, int round) throws SQLException {
+        PlaceTable table = new PostgresDialect("public", PostgresSchema.LAYOUT, Duration.ZERO, true, false).places();
+        Duration brief = Duration.ofMillis(5);
+        Selection.Range earlier = new Selection.Range("", "sum", 1, Selection.Order.DESCENDING);
+        Turns.QueuedEntry entry = new Turns.QueuedEntry("map", "sum", Version.ABSENT, earlier, true, earlier);
+        Version head =
+                table.awaitRemovals(session, "map", entry, brief).orElseThrow().head();
+        Commit release = Commit.of("map", new RequestId(4, round), head, List.of(), List.of(Mutation.delete("a")));
+        table.commitToQueue(session, "map", release, Dialect.Locking.waitingFor(Duration.ofMinutes(1)));
+        for (int sender = 5; sender <= 6; sender++) {
+            table.requestAndAwait(
+                    session, "map", new Turns.Place("map", new RequestId(sender, round), List.of("awaited")), brief);
+        }
     }
 
     private static void administer(StoreAdmin admin, String round) {

@@ -111,7 +111,7 @@ class PostgresSchemaTest {
     void renamedSchemaIsRefusedUntilItsFunctionsAreRebound() {
         increment(builder().schema("before"));
         server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
-        for (PostgresScript layout : List.of(PostgresScript.LAYOUT_1, PostgresScript.LAYOUT_2)) {
+        for (PostgresScript layout : PostgresScript.values()) {
             assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
 
             String script = layout.text();

@@ -208,7 +208,9 @@ class PostgresStatementsTest {
         }
         Traffic traffic = nodes.proxy.traffic();
         long renewals = Math.min(grants, traffic.calls("sync_renew("));
-        return (reads() + traffic.calls("sync_commit(") + traffic.calls("pg_notify(") + renewals) / (double) grants;
+        long waits = traffic.calls("sync_await_removals(");
+        return (reads() + waits + traffic.calls("sync_commit(") + traffic.calls("pg_notify(") + renewals)
+                / (double) grants;
     }
 
     private long reads() {

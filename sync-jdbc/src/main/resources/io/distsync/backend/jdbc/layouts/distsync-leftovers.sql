@@ -15,6 +15,8 @@ BEGIN
     EXECUTE replace('DROP FUNCTION IF EXISTS
         @.sync_announce_turns(text, text),
         @.sync_await_places(text[], bytea[]),
+        @.sync_await_removals(text, bytea, boolean, bytea, bytea, integer, bigint, bytea, bytea, integer, integer),
+        @.sync_await_turn(text, bigint, bigint, bytea[], integer),
         @.sync_begin(boolean, integer),
         @.sync_claim_area(text),
         @.sync_close_gate(text),
@@ -48,7 +50,9 @@ BEGIN
         @.sync_lock(text[], integer),
         @.sync_lock_fence(text, bytea),
         @.sync_lock_queue(text),
+        @.sync_lock_release(text, bytea[]),
         @.sync_lock_stream(text, bytea),
+        @.sync_millis_left(integer),
         @.sync_move(text, bigint),
         @.sync_move_all(text, boolean),
         @.sync_move_rows(text, tid[]),
@@ -56,6 +60,8 @@ BEGIN
         @.sync_needs_grace(),
         @.sync_now(),
         @.sync_open_stream(text, bytea[], bytea, boolean, bytea, integer),
+        @.sync_pass_lock(bigint, bigint),
+        @.sync_pause_waiter(text, text, integer, integer, integer),
         @.sync_peek(text, bytea[], bytea, bytea, integer, integer),
         @.sync_position_before(text, integer),
         @.sync_prepare_snapshot(),
@@ -65,6 +71,7 @@ BEGIN
         @.sync_random_link(),
         @.sync_read(text, bytea[], bytea, bytea, integer),
         @.sync_read_staged(text, bytea[], bytea[], bytea, bytea, integer),
+        @.sync_release_entries(text, bytea[], boolean),
         @.sync_renew(text[], bytea[], bytea[], integer),
         @.sync_replace_marker(),
         @.sync_request_turn(text, bigint, bigint, bytea[], integer),
@@ -82,6 +89,7 @@ BEGIN
         @.sync_sweep(integer, integer, integer),
         @.sync_sweep_places(),
         @.sync_try_streams(text, bytea[]),
-        @.sync_use_turn(text, bigint, bytea[], boolean);
+        @.sync_use_turn(text, bigint, bytea[], boolean),
+        @.sync_wait_key(text, text);
         DROP TYPE @.sync_reply', '@', quote_ident(current_schema()));
 END $$;
