@@ -1,8 +1,8 @@
 package io.distsync.backend.kafka;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.Payload;
 import io.distsync.backend.redis.Outbox;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +32,8 @@ final class InFlightCommits {
     /** The time without an acknowledgement, in addition to a pause that a quota demands, after which other nodes may take over. */
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(10);
 
-    /** The headers and the framing of a record, approximately. */
-    private static final int BYTES_PER_RECORD = 400;
+    /** With its headers and its framing, a record is about this much larger than its change on the heap. */
+    private static final long EXTRA_BYTES_PER_RECORD = 200;
 
     /** Above this size, the node takes over no further commits. */
     private static final long FULL_BYTES = 2 << 20;
@@ -82,22 +82,13 @@ final class InFlightCommits {
         if (bytes.get() >= MAX_BYTES) {
             return CompletableFuture.completedFuture(false);
         }
-        Entry added = new Entry(done, size(commit));
+        Entry added = new Entry(done, Commits.bytes(commit) + EXTRA_BYTES_PER_RECORD * commit.size());
         Entry present = commits.putIfAbsent(id, added);
         if (present != null) {
             return present.done;
         }
         bytes.addAndGet(added.bytes);
         return null;
-    }
-
-    private static long size(List<Change> commit) {
-        long size = 0;
-        for (Change change : commit) {
-            Payload payload = change.payload();
-            size += BYTES_PER_RECORD + change.key().length() + (payload == null ? 0 : payload.bytes().length);
-        }
-        return size;
     }
 
     /** Removes the send with this result. A failed producer can report one record twice, so a later send must stay. */

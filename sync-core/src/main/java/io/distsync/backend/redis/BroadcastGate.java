@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
-import io.distsync.backend.Payload;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Version;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,7 +24,6 @@ final class BroadcastGate {
 
     private static final int MAX_COMMITS = 4_096;
     private static final long MAX_BYTES = 4 << 20;
-    private static final int BYTES_PER_CHANGE = 256;
 
     private record Held(List<Change> commit, long round) {}
 
@@ -37,7 +36,7 @@ final class BroadcastGate {
     synchronized @Nullable List<Change> announce(Version head) {
         Held early = held.remove(head);
         if (early != null) {
-            bytes -= size(early.commit());
+            bytes -= Commits.bytes(early.commit());
             return early.commit();
         }
         if (announced.add(head) && announced.size() > MAX_COMMITS) {
@@ -56,7 +55,7 @@ final class BroadcastGate {
             return true;
         }
         if (bytes < MAX_BYTES && held.putIfAbsent(last.version(), new Held(commit, round)) == null) {
-            bytes += size(commit);
+            bytes += Commits.bytes(commit);
         }
         return false;
     }
@@ -68,7 +67,7 @@ final class BroadcastGate {
             Map.Entry<Version, Held> entry = entries.next();
             if (entry.getValue().round() < round) {
                 dropped = entry.getKey();
-                bytes -= size(entry.getValue().commit());
+                bytes -= Commits.bytes(entry.getValue().commit());
                 entries.remove();
             }
         }
@@ -90,14 +89,5 @@ final class BroadcastGate {
         return after instanceof History.Gone gone
                 && (version.revision() > gone.oldest().revision()
                         || version.epoch() > gone.head().epoch());
-    }
-
-    private static long size(List<Change> commit) {
-        long size = 0;
-        for (Change change : commit) {
-            Payload payload = change.payload();
-            size += BYTES_PER_CHANGE + change.key().length() + (payload == null ? 0 : payload.bytes().length);
-        }
-        return size;
     }
 }
