@@ -136,7 +136,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             throw e;
         }
         KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, time, startedAt, this::ready);
-        Publisher publisher = new Publisher(producer, clients::producer, kafkaTopics, outbox, scheduler);
+        Publisher publisher = new Publisher(producer, clients::producer, kafkaTopics, outbox, scheduler, time);
         RecordFeed feed =
                 new RecordFeed(clients::consumer, admin, kafkaTopics, outbox, scheduler, clients.maxRecordBytes());
         Components made = new Components(admin, kafkaTopics, publisher, feed);
@@ -205,12 +205,20 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
                 : now.kafkaTopics().of(topic).recordLimit();
     }
 
-    /** Sends a commit. The result states whether the brokers acknowledged it, and never fails. */
+    /** Sends a commit at once. The result states whether the brokers acknowledged it, and never fails. */
     CompletableFuture<Boolean> send(String topic, List<Change> commit) {
         Components now = components;
         return now == null
                 ? CompletableFuture.completedFuture(false)
                 : now.publisher().send(topic, commit);
+    }
+
+    /** Sends a commit for which no caller waits. */
+    void sendPaced(String topic, List<Change> commit) {
+        Components now = components;
+        if (now != null) {
+            now.publisher().sendPaced(topic, commit);
+        }
     }
 
     Broadcast info(Outbox outbox) {

@@ -302,7 +302,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                     target -> {});
             targets.start();
             targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
-            Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time);
+            Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time, time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
             test.run(publisher, producer, redisOnly.outbox(), time);
