@@ -45,7 +45,7 @@ class BenchmarksSmokeTest {
                 .allSatisfy(values -> assertThat(values).hasSize(2).allMatch(value -> value > 0));
     }
 
-    /** Leaves out the fleet that creates 128 Kafka topics. Other fleets have its workload and its contenders. */
+    /** Leaves out the fleet that creates 192 Kafka topics. Other fleets have its workload and its contenders. */
     static Stream<Named<Comparison>> fleets() {
         return CommandLine.parseFleet(List.of("--nodes", "2")).comparisons().stream()
                 .filter(comparison -> !comparison.name().equals("kafka-topics"))

@@ -9,6 +9,7 @@ import io.distsync.benchmarks.state.Store;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The fleets of Redis mode and Kafka mode. */
@@ -18,11 +19,17 @@ public final class RedisFleets {
 
     /** Returns the comparisons of Redis mode in the order of the table. */
     public static List<Comparison> all(Mode mode) {
+        List<Mode.Peer<Store>> scripts = scripts(ScriptStore::reading, ScriptStore::publishing);
         return List.of(
-                mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
-                mode.compare(Workload.topics(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, scripts),
+                mode.compare(Workload.topics(), 1, ServiceStore::onRedis, scripts),
+                mode.compare(
+                        Workload.topics().named("maps", Workload.TOPICS + " maps"),
+                        1,
+                        fleet -> ServiceStore.onRedis(fleet).withMaps(),
+                        scripts(ScriptStore::readingFields, ScriptStore::publishingFields)),
                 mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
-                mode.compare(Workload.state(), 100, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
+                mode.compare(Workload.state(), 100, ServiceStore::onRedis, scripts),
                 mode.compare(
                         Workload.counter(),
                         1,
@@ -41,21 +48,14 @@ public final class RedisFleets {
 
     /** Returns the comparisons of Kafka mode. Only the connections to Redis pass the proxy. */
     public static List<Comparison> withKafka(Mode mode) {
+        List<Mode.Peer<Store>> senders = List.of(
+                new Mode.Peer<>("GET, script and send", KafkaStore::reading),
+                new Mode.Peer<>("script and send", KafkaStore::remembering));
         return List.of(
-                mode.compare(
-                        Workload.singleThread(),
-                        1,
-                        KafkaStore::service,
-                        "GET, script and send",
-                        KafkaStore::scriptWithoutWaiting),
-                mode.compare(
-                        Workload.topics(),
-                        1,
-                        fleet -> KafkaStore.service(fleet, Workload.TOPICS),
-                        "GET, script and send",
-                        KafkaStore::scriptWithoutWaiting),
-                mode.compare(Workload.quiet(), 3, KafkaStore::service, "script and send", KafkaStore::script),
-                mode.compare(Workload.state(), 30, KafkaStore::service, "script and send", KafkaStore::script),
+                mode.compare(Workload.singleThread(), 1, KafkaStore::service, senders),
+                mode.compare(Workload.topics(), 1, fleet -> KafkaStore.service(fleet, Workload.TOPICS), senders),
+                mode.compare(Workload.quiet(), 3, KafkaStore::service, "GET, script and wait", KafkaStore::waiting),
+                mode.compare(Workload.state(), 30, KafkaStore::service, "GET, script and wait", KafkaStore::waiting),
                 mode.compare(
                         Workload.counter(),
                         1,
@@ -66,8 +66,12 @@ public final class RedisFleets {
                         Workload.event(),
                         30,
                         fleet -> EventStream.store(fleet, KafkaStore.services(fleet)),
-                        "script and send",
-                        KafkaStore::script));
+                        "GET, script and wait",
+                        KafkaStore::waiting));
+    }
+
+    private static List<Mode.Peer<Store>> scripts(Function<Fleet, Store> reading, Function<Fleet, Store> remembering) {
+        return List.of(new Mode.Peer<>("GET and script", reading), new Mode.Peer<>("script", remembering));
     }
 
     private static Supplier<SyncService> services(Fleet fleet) {

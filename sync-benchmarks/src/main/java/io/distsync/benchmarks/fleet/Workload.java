@@ -35,6 +35,11 @@ public record Workload<T>(String name, String title, Metric metric, BiFunction<F
 
     private static final Duration HOLD = Duration.ofMillis(2);
 
+    /** Returns this workload for another comparison of the same mode. */
+    public Workload<T> named(String otherName, String otherTitle) {
+        return new Workload<>(otherName, otherTitle, metric, setUp);
+    }
+
     /** The threads of one node update a state without a pause. The other nodes are further away and update it rarely. */
     public static Workload<Store> quiet(String name, String title, int busyThreads) {
         return new Workload<>(name, title, Metric.TIME, (fleet, store) -> new QuietNodes(fleet, store, busyThreads));

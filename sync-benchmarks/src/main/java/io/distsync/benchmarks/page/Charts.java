@@ -39,7 +39,7 @@ final class Charts {
     static String speedUps(List<MeasuredRow> rows) {
         int top = 62;
         int bottom = top + 18 * rows.size();
-        Charts chart = new Charts("Speed-up against the best alternative, without a delay", bottom + 12);
+        Charts chart = new Charts("Speed-up against the strongest peer, without a delay", bottom + 12);
         DoubleUnaryOperator x = speedUp -> 470 + 100 * Math.max(-2.3, Math.min(2.3, Math.log10(speedUp)));
         for (double tick : List.of(0.01, 0.1, 1.0, 10.0, 100.0)) {
             chart.line(x.applyAsDouble(tick), top - 6, x.applyAsDouble(tick), bottom);

@@ -21,6 +21,7 @@ public final class FiguresPage {
 
     private static final Path PAGES = Path.of("docs", "operations");
     private static final String PERFORMANCE = "performance.md";
+    private static final String RESOURCES = "performance-resources.md";
 
     /** The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap. */
     public enum Part {
@@ -80,7 +81,7 @@ public final class FiguresPage {
             case LOOPBACK -> writeLoopback();
             case IDLE ->
                 fill(
-                        PERFORMANCE,
+                        RESOURCES,
                         "idle",
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
@@ -94,14 +95,15 @@ public final class FiguresPage {
             out.println(figures.loadRows() + "\n" + figures.changeRow());
             modes.add(figures);
         }
-        fill(PERFORMANCE, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
-        fill(PERFORMANCE, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
+        fill(RESOURCES, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
+        fill(RESOURCES, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
     }
 
     private void writeNodes() throws IOException {
         List<Charts.Series> states = fleets.states();
-        Stream<FleetRow> rows =
-                Stream.concat(states.stream().flatMap(series -> series.rows().stream()), fleets.locks().stream());
+        Stream<FleetRow> rows = Stream.concat(
+                        states.stream().map(Charts.Series::rows), Stream.of(fleets.locks(), fleets.roomy()))
+                .flatMap(List::stream);
         fill(
                 PERFORMANCE,
                 "nodes",
@@ -116,7 +118,7 @@ public final class FiguresPage {
         fill(PERFORMANCE, "figures", MeasuredRow.HEADER, steady.stream().map(MeasuredRow::markdown));
         Files.writeString(PAGES.resolve("performance-speed-ups.svg"), Charts.speedUps(steady));
         fill(
-                PERFORMANCE,
+                RESOURCES,
                 "fresh",
                 MeasuredRow.HEADER,
                 rows.stream()

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 record FleetRow(int nodes, Figures figures) {
 
     static final String HEADER = """
-            | Workload | Contender | Throughput | Slowest call | Round trips | Speed-up of distsync |
-            |---|---|---|---|---|---|""";
+            | Workload | Contender | Throughput | Slowest call | Round trips | Connections | Speed-up of distsync |
+            |---|---|---|---|---|---|---|""";
 
     String name(int contender) {
         return figures.comparison().contenders().get(contender).name();
@@ -32,7 +32,7 @@ record FleetRow(int nodes, Figures figures) {
 
     private String line(int contender) {
         Cost cost = figures.costs().get(contender);
-        return "| %s | %s | %s/s | %s ms%s | %s | %s |"
+        return "| %s | %s | %s/s | %s ms%s | %s | %d | %s |"
                 .formatted(
                         contender == 0 ? figures.comparison().workload() : "",
                         name(contender),
@@ -40,6 +40,7 @@ record FleetRow(int nodes, Figures figures) {
                         MeasuredRow.round(slowestMillis(contender)),
                         cost.failures() == 0 ? "" : ", " + cost.failures() + " failed",
                         MeasuredRow.round(cost.calls() / cost.operations()),
+                        cost.connections(),
                         contender == 0 ? "" : MeasuredRow.cell(figures.speedUps(contender)));
     }
 }

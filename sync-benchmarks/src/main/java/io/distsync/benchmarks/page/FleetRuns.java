@@ -19,6 +19,7 @@ final class FleetRuns {
             "kafka-single-thread",
             "postgres-single-thread",
             "redis-topics",
+            "redis-maps",
             "kafka-topics",
             "postgres-topics",
             "postgres-free-lock");
@@ -26,6 +27,9 @@ final class FleetRuns {
     /** A delayed workload is too slow to get its code compiled, so these first run without a delay. */
     static final List<String> WARM_UP =
             List.of("redis-state", "postgres-state", "postgres-topics", "postgres-free-lock");
+
+    /** The fleets whose server has connections to spare. */
+    static final List<String> ROOMY = List.of("postgres-state-600", "postgres-lock-600");
 
     private static final List<Integer> CHART_NODES = List.of(1, 3, 10, 30);
     private static final String POSTGRES_STATE = "postgres-state";
@@ -41,11 +45,19 @@ final class FleetRuns {
         this.out = out;
     }
 
-    /** Each comparison of Kafka mode starts a broker, whose JVM needs a longer warm-up. */
     List<FleetRow> singleNodes() {
         return SINGLE_NODES.stream()
-                .map(name -> row(name, 1, new Rounds(name.startsWith("kafka") ? 15 : 4, 5, turn.dividedBy(2))))
+                .map(name -> row(name, 1, new Rounds(warmUpRounds(name), 5, turn.dividedBy(2))))
                 .toList();
+    }
+
+    /** Each comparison of Kafka mode starts the JVM of a broker, and no earlier run has updated several Redis topics at once. */
+    private static int warmUpRounds(String name) {
+        return switch (name) {
+            case "kafka-single-thread", "kafka-topics" -> 15;
+            case "redis-topics", "redis-maps" -> 8;
+            default -> 4;
+        };
     }
 
     List<Charts.Series> states() {
@@ -58,17 +70,26 @@ final class FleetRuns {
         return rows(POSTGRES_LOCK, TABLE_NODES);
     }
 
+    List<FleetRow> roomy() {
+        return ROOMY.stream().map(name -> row(name, 30, rounds())).toList();
+    }
+
     /** Measures what the other tables lack. That includes the state on Redis, which has 100 nodes here. */
     List<Figures> others() {
         return Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
-                .filter(comparison -> !SINGLE_NODES.contains(comparison.name()))
+                .filter(comparison -> !SINGLE_NODES.contains(comparison.name()) && !ROOMY.contains(comparison.name()))
                 .filter(comparison -> !List.of(POSTGRES_STATE, POSTGRES_LOCK).contains(comparison.name()))
-                .map(comparison -> run(comparison, rounds()))
+                .map(comparison -> run(comparison.withFirstPeers(1), rounds()))
                 .toList();
     }
 
+    /** A size that only the chart shows needs only the first peer. */
     private List<FleetRow> rows(String name, List<Integer> sizes) {
-        return sizes.stream().map(nodes -> row(name, nodes, rounds())).toList();
+        return sizes.stream()
+                .map(nodes -> TABLE_NODES.contains(nodes)
+                        ? row(name, nodes, rounds())
+                        : new FleetRow(nodes, run(find(name, nodes, DELAY).withFirstPeers(1), rounds())))
+                .toList();
     }
 
     private FleetRow row(String name, int nodes, Rounds rounds) {

@@ -18,12 +18,13 @@ import tools.jackson.databind.json.JsonMapper;
 record MeasuredRow(Row row, Timeline timeline) {
 
     static final String HEADER = """
-            | Workload | Mode | distsync | Best alternative | Speed-up |
-            |---|---|---|---|---|""";
+            | Workload | Mode | distsync | Usual code | Speed-up | Strongest peer | Speed-up |
+            |---|---|---|---|---|---|---|""";
 
     /** The options of every measuring JVM. */
     static final List<String> JVM = List.of("-Xms2g", "-Xmx2g");
 
+    private static final int USUAL = 1;
     private static final int FIRST_SECONDS = 10;
     private static final Duration TURN = Duration.ofMillis(250);
 
@@ -68,15 +69,19 @@ record MeasuredRow(Row row, Timeline timeline) {
     }
 
     String markdown() {
-        int peer = timeline.bestPeer();
-        return "| %s | %s | %s | %s %s | %s |"
+        int strongest = timeline.bestPeer();
+        return "| %s | %s | %s | %s | %s |"
                 .formatted(
                         row.workload(),
                         row.mode(),
                         timeline.median(0),
-                        timeline.contenders().get(peer),
-                        timeline.median(peer),
-                        cell(speedUp()));
+                        cells(USUAL),
+                        strongest == USUAL ? "the same | " : cells(strongest));
+    }
+
+    private String cells(int peer) {
+        return "%s %s | %s"
+                .formatted(timeline.contenders().get(peer), timeline.median(peer), cell(timeline.speedUp(peer)));
     }
 
     static String cell(Spread speedUp) {

@@ -29,6 +29,9 @@ record Database(Fixture fixture, DataSource connections, int poolSize, int poolI
 
     private static final int POOL_SIZE = 10;
 
+    /** The connections of a server that the pools leave free. */
+    private static final int UNPOOLED = 10;
+
     private static @Nullable PostgresServer server;
 
     /** Creates an empty database. Unless the delay is zero, a proxy adds it to each reply and each notification. */
@@ -46,14 +49,15 @@ record Database(Fixture fixture, DataSource connections, int poolSize, int poolI
     }
 
     /**
-     * Starts a server for the fleet, and returns the access for each new node. The server has PostgreSQL's default of 100
-     * connections for up to 30 nodes, and the pools fit into that limit.
+     * Starts a server for this contender alone, and returns the access for each new node. The pools fit into the server's limit.
+     *
+     * @param maxConnections that limit for up to 30 nodes. Each further node adds three connections
      */
-    static Supplier<Database> startFor(Fleet fleet) {
-        int pooled = 3 * Math.max(30, fleet.size());
+    static Supplier<Database> startFor(Fleet fleet, int maxConnections) {
+        int pooled = maxConnections - UNPOOLED + 3 * Math.max(0, fleet.size() - 30);
         PostgresServer postgres = fleet.own(PostgresServer.builder()
                 .durable()
-                .setting("max_connections", String.valueOf(pooled + 10))
+                .setting("max_connections", String.valueOf(pooled + UNPOOLED))
                 .start());
         return () -> new Database(
                 fleet,

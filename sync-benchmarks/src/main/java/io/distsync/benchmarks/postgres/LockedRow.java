@@ -11,6 +11,9 @@ record LockedRow(Pool pool, String topic) implements SharedState {
 
     static final String TABLE = "CREATE TABLE IF NOT EXISTS states (topic text PRIMARY KEY, value text NOT NULL)";
 
+    private static final String READ = "SELECT value FROM states WHERE topic = ?";
+    private static final String REPLACE = "UPDATE states SET value = ? WHERE topic = ? AND value = ?";
+
     static Store store(Database database) {
         return () -> {
             Pool pool = database.pool(TABLE);
@@ -37,9 +40,22 @@ record LockedRow(Pool pool, String topic) implements SharedState {
         Pool.execute(connection, "UPDATE states SET value = ? WHERE topic = ?", next, topic);
     }
 
+    /** Increments the counter without a lock, and returns the new state. Reads the row whenever it differs from the expected state. */
+    String incrementFrom(Connection connection, String expected) throws SQLException {
+        for (String stored = expected; ; stored = read(connection)) {
+            String next = AppState.parse(stored).incremented().toJson();
+            if (Pool.execute(connection, REPLACE, next, topic, stored) == 1) {
+                return next;
+            }
+        }
+    }
+
+    String read(Connection connection) throws SQLException {
+        return Pool.query(connection, READ, topic);
+    }
+
     @Override
     public long fetch() {
-        return AppState.parse(pool.query("SELECT value FROM states WHERE topic = ?", topic))
-                .counter();
+        return AppState.parse(pool.query(READ, topic)).counter();
     }
 }

@@ -1,6 +1,5 @@
 package io.distsync.benchmarks.postgres;
 
-import io.distsync.benchmarks.state.AppState;
 import io.distsync.benchmarks.state.SharedState;
 import io.distsync.benchmarks.state.Store;
 
@@ -16,19 +15,7 @@ record OptimisticRow(LockedRow row) implements SharedState {
 
     @Override
     public void increment() {
-        row.pool().run(connection -> {
-            int updated;
-            do {
-                String stored = Pool.query(connection, "SELECT value FROM states WHERE topic = ?", row.topic());
-                String next = AppState.parse(stored).incremented().toJson();
-                updated = Pool.execute(
-                        connection,
-                        "UPDATE states SET value = ? WHERE topic = ? AND value = ?",
-                        next,
-                        row.topic(),
-                        stored);
-            } while (updated == 0);
-        });
+        row.pool().run(connection -> row.incrementFrom(connection, row.read(connection)));
     }
 
     @Override

@@ -59,7 +59,8 @@ public final class PostgresComparisons {
                 description,
                 Metric.RATE,
                 distsync(workload.compose(PostgresComparisons::serviceStore)),
-                contender("FOR UPDATE", workload.compose(LockedRow::store)));
+                contender("FOR UPDATE", workload.compose(LockedRow::store)),
+                contender("UPDATE", workload.compose(RememberedRow::store)));
     }
 
     private Comparison events() {

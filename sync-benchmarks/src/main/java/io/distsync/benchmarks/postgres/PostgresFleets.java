@@ -21,35 +21,46 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The fleets of PostgreSQL mode. */
 public final class PostgresFleets {
 
-    private PostgresFleets() {}
+    private final Mode mode;
+    private final int maxConnections;
 
-    /** Returns the comparisons in the order of the table. */
+    private PostgresFleets(Mode mode, int maxConnections) {
+        this.mode = mode;
+        this.maxConnections = maxConnections;
+    }
+
+    /** Returns the comparisons in the order of the table. Most have PostgreSQL's default limit of 100 connections. */
     public static List<Comparison> all(Mode mode) {
+        PostgresFleets roomy = new PostgresFleets(mode, 600);
+        return Stream.concat(
+                        new PostgresFleets(mode, 100).comparisons(),
+                        Stream.of(
+                                roomy.oneState(roomy.withLimit(Workload.state())),
+                                roomy.oneLock(roomy.withLimit(Workload.lock()), 30)
+                                        .withFirstPeers(2)))
+                .toList();
+    }
+
+    private Stream<Comparison> comparisons() {
         Function<Fleet, Supplier<SyncService>> services = nodes(Database::service);
         Function<Fleet, Store> states = services.andThen(ServiceStore::new);
         Function<Fleet, Store> rows = store(LockedRow::store);
-        Function<Fleet, Store> optimistic = store(OptimisticRow::store);
+        List<Mode.Peer<Store>> optimistic =
+                List.of(new Mode.Peer<>("SELECT and UPDATE", store(OptimisticRow::store)), remembering());
         Function<Fleet, Store> notifying = store(NotifyingRow::store);
         Function<Fleet, Supplier<Function<String, SharedLock>>> locks = nodes(database -> lock(database)::withName);
-        List<Mode.Peer<Supplier<SharedLock>>> otherLocks = List.of(
-                new Mode.Peer<>("advisory lock", nodes(AdvisoryLock::open)),
-                new Mode.Peer<>("ShedLock", nodes(ShedLockRow::open)),
-                new Mode.Peer<>("Spring Integration", nodes(RegistryLock::open)));
-        return List.of(
-                mode.compare(Workload.singleThread(), 1, states, "SELECT and UPDATE", optimistic),
-                mode.compare(Workload.topics(), 1, states, "SELECT and UPDATE", optimistic),
+        return Stream.of(
+                mode.compare(Workload.singleThread(), 1, states, optimistic),
+                mode.compare(Workload.topics(), 1, states, optimistic),
                 mode.compare(Workload.quiet(), 3, states, "FOR UPDATE", rows),
                 mode.compare(
-                        Workload.quiet("joined", "Beside transactions", 2),
-                        2,
-                        PostgresFleets::firstJoins,
-                        "FOR UPDATE",
-                        rows),
-                mode.compare(Workload.state(), 30, states, "FOR UPDATE", rows),
+                        Workload.quiet("joined", "Beside transactions", 2), 2, this::firstJoins, "FOR UPDATE", rows),
+                oneState(Workload.state()),
                 mode.compare(
                         Workload.updates("state-threads", "One state, 10 threads", 10), 30, states, "FOR UPDATE", rows),
                 mode.compare(
@@ -64,8 +75,8 @@ public final class PostgresFleets {
                         fleet -> EventStream.store(fleet, services.apply(fleet)),
                         "UPDATE with NOTIFY",
                         notifying),
-                mode.compare(Workload.lock(), 30, nodes(PostgresFleets::lock), otherLocks),
-                mode.compare(Workload.freeLock(), 1, nodes(PostgresFleets::lock), otherLocks),
+                oneLock(Workload.lock(), 30),
+                oneLock(Workload.freeLock(), 1),
                 mode.compare(
                         Workload.newLocks("new-lock", "New lock names", 1),
                         1,
@@ -81,14 +92,42 @@ public final class PostgresFleets {
                 mode.compare(Workload.idle(), 30, states, "LISTEN", notifying));
     }
 
-    private static <T> Function<Fleet, Supplier<T>> nodes(Function<Database, T> connect) {
+    private Comparison oneState(Workload<Store> workload) {
+        return mode.compare(
+                workload,
+                30,
+                nodes(Database::service).andThen(ServiceStore::new),
+                List.of(new Mode.Peer<>("FOR UPDATE", store(LockedRow::store)), remembering()));
+    }
+
+    private Comparison oneLock(Workload<Supplier<SharedLock>> workload, int size) {
+        return mode.compare(
+                workload,
+                size,
+                nodes(PostgresFleets::lock),
+                List.of(
+                        new Mode.Peer<>("advisory lock", nodes(AdvisoryLock::open)),
+                        new Mode.Peer<>("ShedLock", nodes(ShedLockRow::open)),
+                        new Mode.Peer<>("Spring Integration", nodes(RegistryLock::open))));
+    }
+
+    private Mode.Peer<Store> remembering() {
+        return new Mode.Peer<>("UPDATE", store(RememberedRow::store));
+    }
+
+    private <T> Workload<T> withLimit(Workload<T> workload) {
+        return workload.named(
+                workload.name() + "-" + maxConnections, workload.title() + " (" + maxConnections + " connections)");
+    }
+
+    private <T> Function<Fleet, Supplier<T>> nodes(Function<Database, T> connect) {
         return fleet -> {
-            Supplier<Database> database = Database.startFor(fleet);
+            Supplier<Database> database = Database.startFor(fleet, maxConnections);
             return () -> connect.apply(database.get());
         };
     }
 
-    private static Function<Fleet, Store> store(Function<Database, Store> open) {
+    private Function<Fleet, Store> store(Function<Database, Store> open) {
         return nodes(open).andThen(stores -> () -> stores.get().connect());
     }
 
@@ -103,8 +142,8 @@ public final class PostgresFleets {
     }
 
     /** The updates of the first node join transactions of the application. */
-    private static Store firstJoins(Fleet fleet) {
-        Supplier<Database> database = Database.startFor(fleet);
+    private Store firstJoins(Fleet fleet) {
+        Supplier<Database> database = Database.startFor(fleet, maxConnections);
         AtomicBoolean first = new AtomicBoolean(true);
         return () -> first.getAndSet(false)
                 ? joiningNode(database.get())

@@ -61,6 +61,13 @@ final class EtcdCluster {
         };
     }
 
+    Store readingStore() {
+        return () -> {
+            EtcdClient client = nextClient();
+            return topic -> new EtcdState(client, topic).reading();
+        };
+    }
+
     SharedLock lock() {
         return new EtcdLock(nextClient());
     }

@@ -12,6 +12,7 @@ import java.util.function.LongConsumer;
 final class EtcdState implements SharedState {
 
     private static final int COMPARE_MOD_REVISION = 2;
+    private static final int RANGE_COUNT = 4;
 
     private record Stored(long revision, AppState value) {
 
@@ -47,6 +48,32 @@ final class EtcdState implements SharedState {
         } while (!succeeded);
     }
 
+    /** Returns a view of this state that reads it before each update. */
+    SharedState reading() {
+        return new SharedState() {
+            @Override
+            public void increment() {
+                latest.set(read());
+                EtcdState.this.increment();
+            }
+
+            @Override
+            public long fetch() {
+                return EtcdState.this.fetch();
+            }
+
+            @Override
+            public void listen(List<LongConsumer> listeners) {
+                EtcdState.this.listen(listeners);
+            }
+        };
+    }
+
+    private Stored read() {
+        Message reply = client.call(EtcdClient.RANGE, key);
+        return reply.number(RANGE_COUNT) == 0 ? Stored.ABSENT : Stored.of(reply.child(2));
+    }
+
     private Message putOrGet(long expectedRevision, AppState value) {
         Message compare = Message.EMPTY
                 .with(2, COMPARE_MOD_REVISION)
@@ -59,7 +86,7 @@ final class EtcdState implements SharedState {
 
     @Override
     public long fetch() {
-        return Stored.of(client.call(EtcdClient.RANGE, key).child(2)).value().counter();
+        return read().value().counter();
     }
 
     /** Only one change is under way at a time, so each response has one event. */

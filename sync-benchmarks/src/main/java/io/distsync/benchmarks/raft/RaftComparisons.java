@@ -50,12 +50,17 @@ public final class RaftComparisons {
                         "50 threads append to 50 streams",
                         Metric.RATE,
                         appends.compose(RaftCluster::journal),
-                        appends.compose(EtcdCluster::journal)));
+                        etcd("etcd", appends.compose(EtcdCluster::journal))));
     }
 
     private static Comparison states(String name, String description, Metric metric, Function<Store, Trial> workload) {
         return comparison(
-                name, description, metric, workload.compose(RaftCluster::store), workload.compose(EtcdCluster::store));
+                name,
+                description,
+                metric,
+                workload.compose(RaftCluster::store),
+                etcd("etcd", cluster -> workload.apply(cluster.store().queued())),
+                etcd("etcd with a read", workload.compose(EtcdCluster::readingStore)));
     }
 
     private static Comparison lock(String name, String description, int threads) {
@@ -65,19 +70,19 @@ public final class RaftComparisons {
                 description,
                 Metric.RATE,
                 workload.compose(RaftCluster::lock),
-                workload.compose(EtcdCluster::lock));
+                etcd("etcd", workload.compose(EtcdCluster::lock)));
+    }
+
+    private static Contender etcd(String name, Function<EtcdCluster, Trial> setUp) {
+        return new Contender(name, setUp.compose(EtcdCluster::new));
     }
 
     private static Comparison comparison(
-            String name,
-            String description,
-            Metric metric,
-            Function<RaftCluster, Trial> distsync,
-            Function<EtcdCluster, Trial> etcd) {
+            String name, String description, Metric metric, Function<RaftCluster, Trial> distsync, Contender... peers) {
         List<Contender> contenders = new ArrayList<>();
         contenders.add(new Contender("distsync", distsync.compose(RaftCluster::new)));
         if (EtcdCluster.isInstalled()) {
-            contenders.add(new Contender("etcd", etcd.compose(EtcdCluster::new)));
+            contenders.addAll(List.of(peers));
         }
         return new Comparison("raft-" + name, description + ", Raft mode", metric, contenders);
     }

@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.benchmarks.state.ScriptStore.Style;
 import io.distsync.testsupport.kafka.KafkaProcess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.api.sync.RedisCommands;
@@ -41,6 +42,8 @@ public final class KafkaStore {
 
     private static final int DEFAULT_TOPICS = 8;
 
+    private static final int DEFAULT_LINGER_MILLIS = 5;
+
     private KafkaStore() {}
 
     /** Runs distsync in Kafka mode. An update returns before the broker acknowledges its record. */
@@ -50,7 +53,15 @@ public final class KafkaStore {
 
     /** Runs distsync in Kafka mode for a workload with the given number of topics. */
     public static Store service(Fixture fixture, int topics) {
-        Store store = new ServiceStore(services(fixture, topics));
+        return verifiedInKafka(fixture, new ServiceStore(services(fixture, topics)));
+    }
+
+    /** Runs distsync in Kafka mode with states that are mutable beans. */
+    static Store serviceWithBeans(Fixture fixture) {
+        return verifiedInKafka(fixture, new ServiceStore(services(fixture)).withBeans());
+    }
+
+    private static Store verifiedInKafka(Fixture fixture, Store store) {
         String broker = broker(fixture);
         return () -> {
             Store.Node node = store.connect();
@@ -85,17 +96,27 @@ public final class KafkaStore {
         };
     }
 
-    /** Runs a compare-and-set script and then {@code send().get()}. Concurrent updates may reach Kafka out of order. */
-    public static Store script(Fixture fixture) {
-        return script(fixture, 0, sent -> Checks.unchecked(sent::get));
+    /** Reads, runs a compare-and-set script, and waits for the broker. Concurrent updates may reach Kafka out of order. */
+    public static Store waiting(Fixture fixture) {
+        return script(fixture, Style.READING, 0, sent -> Checks.unchecked(sent::get));
     }
 
-    /** Does not wait for the broker, so an update takes only its two round trips to Redis. The producer has Kafka's default linger time. */
-    public static Store scriptWithoutWaiting(Fixture fixture) {
-        return script(fixture, 5, sent -> {});
+    /** Takes two round trips to Redis, and does not wait for the broker. The producer has Kafka's default linger time. */
+    public static Store reading(Fixture fixture) {
+        return sending(fixture, Style.READING, DEFAULT_LINGER_MILLIS);
     }
 
-    private static Store script(Fixture fixture, int lingerMillis, Consumer<Future<?>> afterSend) {
+    /** Returns the counterpart of {@link #reading} that remembers the state, and takes one round trip. */
+    public static Store remembering(Fixture fixture) {
+        return sending(fixture, Style.REMEMBERING, DEFAULT_LINGER_MILLIS).queued();
+    }
+
+    /** Does not wait for the broker. */
+    static Store sending(Fixture fixture, Style style, int lingerMillis) {
+        return script(fixture, style, lingerMillis, sent -> {});
+    }
+
+    private static Store script(Fixture fixture, Style style, int lingerMillis, Consumer<Future<?>> afterSend) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
         return () -> {
@@ -105,12 +126,14 @@ public final class KafkaStore {
                     new StringSerializer()));
             RedisCommands<String, String> commands =
                     fixture.lettuce(redis).connect().sync();
-            return topic -> {
+            return name -> {
+                String topic = style + "-" + name; // The contenders share the broker.
                 createTopic(broker, topic);
                 SharedState state = ScriptStore.broadcasting(
                         commands,
-                        topic,
-                        json -> afterSend.accept(producer.send(new ProducerRecord<>(topic, topic, json))));
+                        name,
+                        style,
+                        json -> afterSend.accept(producer.send(new ProducerRecord<>(topic, name, json))));
                 return new Broadcast(
                         state,
                         listeners -> follow(

@@ -6,6 +6,9 @@ import io.distsync.benchmarks.runner.Trial;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -17,6 +20,9 @@ public final class StateWorkloads {
 
     /** The topic of the workloads that have only one. */
     public static final String TOPIC = "app_state";
+
+    /** The key of the state in a store that keeps a map for each topic. */
+    static final String ENTRY = "entry";
 
     private StateWorkloads() {}
 
@@ -32,6 +38,25 @@ public final class StateWorkloads {
                 .flatMap(state -> Collections.<Runnable>nCopies(threadsPerNode, state::increment).stream())
                 .toList();
         return Trial.ofRate(threads, states.get(0)::verify);
+    }
+
+    /** Each task increments one state repeatedly on a thread of its own. The time ends with the last task. */
+    static Trial tasks(Store store, int tasks, int updatesPerTask) {
+        SharedState state = store.connect().state(TOPIC);
+        ExecutorService threads = Executors.newFixedThreadPool(tasks);
+        List<Callable<Object>> all = Collections.nCopies(
+                tasks,
+                Executors.callable(() -> IntStream.range(0, updatesPerTask).forEach(update -> state.increment())));
+        return Trial.ofTime(
+                () -> {
+                    long start = System.nanoTime();
+                    Checks.unchecked(() -> threads.invokeAll(all)).forEach(task -> Checks.unchecked(task::get));
+                    return System.nanoTime() - start;
+                },
+                runs -> {
+                    threads.shutdown();
+                    state.verify(runs * tasks * updatesPerTask);
+                });
     }
 
     /** Each thread of one node increments a state of its own. */

@@ -6,6 +6,14 @@ public interface Store {
     /** Connects a new node. */
     Node connect();
 
+    /** Returns this store with nodes whose threads update a state one after another. */
+    default Store queued() {
+        return () -> {
+            Node node = connect();
+            return topic -> new QueuedState(node.state(topic));
+        };
+    }
+
     /** A client with its own connections. */
     interface Node {
 

@@ -39,23 +39,24 @@ class FiguresPageTest {
                             List.of(100.0, 100.0, 1.0, 1_000.0, 1_000.0, 1_000.0))));
 
     @Test
-    void rowShowsTheBestSteadyPeerAndIgnoresTheWarmUp() {
-        assertThat(RATES.steady().markdown()).isEqualTo("| Hot key | Redis | 6,000/s | late 1,000/s | **6** (4–9) |");
+    void rowShowsTheUsualAndTheBestSteadyPeerAndIgnoresTheWarmUp() {
+        assertThat(RATES.steady().markdown())
+                .isEqualTo("| Hot key | Redis | 6,000/s | early 500/s | **12** (8–18) | late 1,000/s | **6** (4–9) |");
     }
 
     @Test
     void freshJvmHasItsOwnBestPeer() {
         assertThat(RATES.firstSeconds().markdown())
-                .isEqualTo("| Hot key | Redis | 200/s | early 500/s | **0.4** (0.2–0.6) |");
+                .isEqualTo("| Hot key | Redis | 200/s | early 500/s | **0.4** (0.2–0.6) | the same |  |");
     }
 
     @Test
     void fleetHasASpeedUpForEachPeerAndShowsFailures() {
         assertThat(fleet().markdown().lines())
                 .containsExactly(
-                        "| One lock | distsync | 200/s | 12 ms | 2.5 |  |",
-                        "|  | fast | 400/s | 12 ms | 2.5 | **0.5** (0.5–0.5) |",
-                        "|  | slow | 50/s | 6,000 ms, 2 failed | 9 | **4** (4–4) |");
+                        "| One lock | distsync | 200/s | 12 ms | 2.5 | 3 |  |",
+                        "|  | fast | 400/s | 12 ms | 2.5 | 3 | **0.5** (0.5–0.5) |",
+                        "|  | slow | 50/s | 6,000 ms, 2 failed | 9 | 3 | **4** (4–4) |");
     }
 
     @Test
@@ -64,6 +65,7 @@ class FiguresPageTest {
                 .extracting(Comparison::name)
                 .doesNotHaveDuplicates()
                 .containsAll(FleetRuns.SINGLE_NODES)
+                .containsAll(FleetRuns.ROOMY)
                 .containsAll(FleetRuns.WARM_UP);
     }
 
@@ -76,7 +78,7 @@ class FiguresPageTest {
                 List.of(Collections.nCopies(6, 400_000.0), Collections.nCopies(6, 100_000.0)));
 
         assertThat(new MeasuredRow(Row.named("listener"), times).markdown())
-                .isEqualTo("| Listener | Redis | 400 µs | script 100 µs | **0.25** (0.25–0.25) |");
+                .isEqualTo("| Listener | Redis | 400 µs | script 100 µs | **0.25** (0.25–0.25) | the same |  |");
     }
 
     @Test
@@ -91,7 +93,9 @@ class FiguresPageTest {
         assertThat(Row.ALL)
                 .filteredOn(row -> !row.peers().contains("etcd"))
                 .allSatisfy(row -> assertThat(row.select().contenders())
-                        .hasSize(1 + row.peers().size()));
+                        .extracting(Contender::name)
+                        .containsExactlyElementsOf(Stream.concat(Stream.of("distsync"), row.peers().stream())
+                                .toList()));
         assertThat(Benchmarks.all())
                 .extracting(Comparison::name)
                 .containsAll(Row.ALL.stream().map(Row::comparison).toList());
