@@ -98,7 +98,9 @@ class PostgresWaitsTest {
     @Test
     void waiterBehindALongHoldLeavesTheServerAndReceivesANotice() {
         Queued queued = queueInServer(locks(nodes.startQuiet()), locks(nodes.startQuiet()));
-        eventually().until(() -> waits() == 0);
+        String recentWaits = "SELECT count(*) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
+                + " AND query LIKE '%.sync_await_%' AND state_change > now() - interval '1 s'";
+        eventually().until(() -> number(recentWaits) == 0);
 
         queued.holder().close();
 
