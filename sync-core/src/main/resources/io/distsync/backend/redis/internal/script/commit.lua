@@ -175,8 +175,15 @@ if ARGV[10] ~= '' then
   end
 end
 
+-- Returns the billions and the rest of a 64-bit integer, which one Lua number would round.
 local function integer(value)
-  return match(value, '^-?%d+$') and tonumber(value)
+  local sign, digits = match(value, '^([+-]?)(%d+)$')
+  if digits then
+    local high, low, unit = tonumber(sub(digits, 1, -10)) or 0, tonumber(sub(digits, -9)), sign == '-' and -1 or 1
+    if (high - 9223372036) * 1e9 + low <= (unit < 0 and 854775808 or 854775807) then
+      return 0 + unit * high, unit * low -- the addition turns -0 into 0
+    end
+  end
 end
 
 -- Expiries get their own revisions, which precede those of the commit.
@@ -217,11 +224,12 @@ for i = 1, mutations do
     exists = entry.exists
   end
   if kind == 'a' then
-    local oldValue = not exists and 0 or integer(exists == true and payload(entry) or exists)
-    if not oldValue then
+    local high, low = integer(exists == true and payload(entry) or exists or '0')
+    if not high then
       return saveAndReturn({'R', 'entry \'' .. key .. '\' holds no decimal integer'})
     end
-    local sum = oldValue + tonumber(value)
+    local addedHigh, addedLow = integer(value)
+    local sum = (high + addedHigh) * 1e9 + (low + addedLow)
     if sum > MAX_INTEGER or sum < -MAX_INTEGER then
       return saveAndReturn({'R', 'adding ' .. value .. ' to entry \'' .. key .. '\' would leave the range of '
         .. text(-MAX_INTEGER) .. ' to ' .. text(MAX_INTEGER)})
