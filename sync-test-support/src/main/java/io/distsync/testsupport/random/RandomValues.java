@@ -206,7 +206,7 @@ public final class RandomValues {
     public String toString() {
         StringBuilder text = new StringBuilder();
         for (Object value : drawn) {
-            String shown = StandardRepresentation.STANDARD_REPRESENTATION.toStringOf(value);
+            String shown = String.valueOf(StandardRepresentation.STANDARD_REPRESENTATION.toStringOf(value));
             text.append("\n  ");
             shown.chars().limit(MAX_SHOWN_LENGTH).forEach(c -> text.append(printable((char) c)));
             text.append(shown.length() > MAX_SHOWN_LENGTH ? "..." : "");
