@@ -5,7 +5,7 @@ import io.distsync.backend.redis.Broadcaster;
 import java.util.List;
 
 /** A broadcaster that is never available, so commits stay in the outbox. */
-class UnavailableBroadcaster implements Broadcaster {
+public class UnavailableBroadcaster implements Broadcaster {
 
     @Override
     public boolean isAble() {

@@ -9,6 +9,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
+import io.distsync.backend.support.RandomCommits;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.tier.ServerTest;

@@ -1,49 +1,40 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.backend.support.ReferenceTopic.REJECTED;
+import static io.distsync.backend.support.ReferenceTopic.describe;
+import static io.distsync.backend.support.ReferenceTopic.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
-import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.support.MutationRules;
+import io.distsync.backend.support.RandomCommits;
+import io.distsync.backend.support.ReferenceTopic;
 import io.distsync.backend.support.TopicStore;
-import io.distsync.error.RejectedException;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.tier.ServerTest;
-import io.distsync.version.Version;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Compares PostgreSQL with {@link TopicStore}, the reference implementation of the commit rules, on random input. */
 @ServerTest
 class TopicStoreComparisonTest {
-
-    private static final String REJECTED = "rejected";
 
     private final PostgresServer server = PostgresServer.shared();
     private final JdbcFixture store = new JdbcFixture(server, server.createDatabase());
@@ -61,7 +52,7 @@ class TopicStoreComparisonTest {
     void commitsRetriesReadsRenewalsAndExpiriesAgree() {
         SyncBackend backend = open();
         RandomTrials.run(Integer.getInteger("sync.test.trials", 25), random -> {
-            Reference reference = new Reference(backend);
+            ReferenceTopic reference = new ReferenceTopic(backend, () -> now, this::count);
             RandomCommits commits = new RandomCommits(random, reference.topic, 1, true, random.below(4) > 0);
             List<Commit> sent = new ArrayList<>();
             for (int step = 0; step < 60; step++) {
@@ -102,7 +93,7 @@ class TopicStoreComparisonTest {
                 }
             }
             reference.compareHistory();
-            reference.verifyCounts();
+            verifyCounts(reference.topic);
         });
 
         assertThat(kinds)
@@ -114,7 +105,7 @@ class TopicStoreComparisonTest {
         record Call(Commit commit, CommitResult result, boolean changes) {}
         List<SyncBackend> nodes = List.of(open(), open(), open(), open());
         RandomTrials.run(Integer.getInteger("sync.test.trials", 25) / 5, random -> {
-            Reference reference = new Reference(nodes.get(0));
+            ReferenceTopic reference = new ReferenceTopic(nodes.get(0), () -> now, this::count);
             List<Call> calls = new ArrayList<>();
             List<RandomCommits> senders = IntStream.range(0, nodes.size())
                     .mapToObj(node -> new RandomCommits(random, reference.topic, node + 1, false, true))
@@ -151,77 +142,14 @@ class TopicStoreComparisonTest {
         assertThat(kinds).containsKeys("Committed", "Conflict");
     }
 
-    /** A new topic and its model. */
-    private final class Reference {
-
-        final String topic = UUID.randomUUID().toString();
-        final Map<Long, Version> versions = new HashMap<>();
-        final TopicStore model = new TopicStore(
-                topic,
-                1,
-                Version.ABSENT,
-                changes ->
-                        changes.forEach(change -> versions.put(change.version().revision(), change.version())));
-        final SyncBackend backend;
-
-        Reference(SyncBackend backend) {
-            this.backend = backend;
-        }
-
-        void compare(Commit commit, @Nullable CommitResult actual) {
-            List<Check> checks = commit.checks().stream()
-                    .map(check -> check instanceof Check.VersionIs is
-                            ? Check.versionIs(
-                                    is.key(), versions.getOrDefault(is.version().revision(), Version.ABSENT))
-                            : check)
-                    .toList();
-            CommitResult expected;
-            try {
-                expected = model.commit(
-                        new Commit(
-                                topic,
-                                commit.request(),
-                                Version.ABSENT,
-                                checks,
-                                commit.mutations(),
-                                commit.selection(),
-                                commit.options(),
-                                commit.headers()),
-                        now);
-            } catch (RejectedException e) {
-                expected = null;
-            }
-            assertThat(describe(actual)).as("%s", commit).isEqualTo(describe(expected));
-            count(actual == null ? REJECTED : actual.getClass().getSimpleName());
-        }
-
-        /** The head counts the entries and the leases, so that {@code sync_describe} need not visit them. */
-        void verifyCounts() {
-            assertThat(store.holds("""
-                    (entries, leases) = (stored, leased) AND longest_ttl >= coalesce(longest, 0) FROM sync_topic t, LATERAL (
-                        SELECT count(*), count(lease), max(ttl) FROM sync_entry WHERE topic = t.topic) e (stored, leased, longest)
-                    WHERE topic = '%s'""".formatted(topic)))
-                    .as("the counts in the head match the entries")
-                    .isTrue();
-        }
-
-        void compareHistory() {
-            List<Change> actual = ((History.Changes) backend.history(topic, Version.ABSENT, 10_000)
-                            .toCompletableFuture()
-                            .join())
-                    .changes();
-            assertThat(describe(actual))
-                    .isEqualTo(describe(((History.Changes) model.history(Version.ABSENT, 10_000)).changes()));
-            long link = 0;
-            Map<String, Version> current = new HashMap<>();
-            for (Change change : actual) {
-                assertThat(change.previousLink()).isEqualTo(link);
-                assertThat(change.previous()).isEqualTo(current.getOrDefault(change.key(), Version.ABSENT));
-                link = change.version().link();
-                current.put(change.key(), change.isTombstone() ? Version.ABSENT : change.version());
-                count(change.cause().name());
-            }
-        }
+    /** The head counts the entries and the leases, so that {@code sync_describe} need not visit them. */
+    private void verifyCounts(String topic) {
+        assertThat(store.holds("""
+                (entries, leases) = (stored, leased) AND longest_ttl >= coalesce(longest, 0) FROM sync_topic t, LATERAL (
+                    SELECT count(*), count(lease), max(ttl) FROM sync_entry WHERE topic = t.topic) e (stored, leased, longest)
+                WHERE topic = '%s'""".formatted(topic)))
+                .as("the counts in the head match the entries")
+                .isTrue();
     }
 
     private SyncBackend open() {
@@ -240,40 +168,5 @@ class TopicStoreComparisonTest {
 
     private static @Nullable CommitResult send(SyncBackend backend, Commit commit) {
         return resultOf(backend.commit(commit));
-    }
-
-    /** Returns {@code null} for a rejected commit. */
-    private static @Nullable CommitResult resultOf(CompletionStage<CommitResult> reply) {
-        try {
-            return reply.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            assertThat(e).cause().isInstanceOf(RejectedException.class).hasMessageContaining("entry '");
-            return null;
-        }
-    }
-
-    /** Describes all components of a value except links and epochs, which each store chooses. */
-    private static String describe(@Nullable Object value) {
-        if (value instanceof Version version) {
-            return version.isAbsent() ? "absent" : "#" + version.revision();
-        } else if (value instanceof Payload payload) {
-            return HexFormat.of().formatHex(payload.bytes());
-        } else if (value instanceof Map<?, ?> map) {
-            return new TreeMap<>(map).toString();
-        } else if (value instanceof List<?> list) {
-            return list.stream()
-                    .map(TopicStoreComparisonTest::describe)
-                    .toList()
-                    .toString();
-        } else if (value instanceof Record record) {
-            StringJoiner text = new StringJoiner(", ", record.getClass().getSimpleName() + "[", "]");
-            for (RecordComponent component : record.getClass().getRecordComponents()) {
-                if (!component.getName().equals("previousLink")) {
-                    text.add(describe(ReflectionSupport.invokeMethod(component.getAccessor(), record)));
-                }
-            }
-            return text.toString();
-        }
-        return String.valueOf(value);
     }
 }

@@ -1,4 +1,4 @@
-package io.distsync.backend.jdbc;
+package io.distsync.backend.support;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -12,14 +12,18 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Draws commits and selections on a few keys, so that their checks and mutations often meet. */
-final class RandomCommits {
+public final class RandomCommits {
 
-    static final List<String> LEASE_IDS = List.of("first", "sec\u0000ond");
+    public static final List<String> LEASE_IDS = List.of("first", "sec\u0000ond");
 
     /** One key is the sequential key of an early revision. */
     private static final List<String> KEYS =
@@ -35,9 +39,10 @@ final class RandomCommits {
     private final TopicOptions options;
     private final Map<String, Version> seen = new HashMap<>();
     private Version head = Version.ABSENT;
+    private Version formerState = Version.ABSENT;
     private long sequence;
 
-    RandomCommits(RandomValues random, String topic, long sender, boolean leases, boolean logPayloads) {
+    public RandomCommits(RandomValues random, String topic, long sender, boolean leases, boolean logPayloads) {
         this.random = random;
         this.topic = topic;
         this.sender = sender;
@@ -47,7 +52,7 @@ final class RandomCommits {
                 .withLogPayloads(logPayloads);
     }
 
-    Commit commit() {
+    public Commit commit() {
         String updated = key();
         if (seen.containsKey(updated) && random.below(2) == 0) { // the shape of the fast path
             return new Commit(
@@ -63,11 +68,7 @@ final class RandomCommits {
         List<Mutation> mutations = random.below(5) == 0
                 ? random.list(2, 5, () -> Mutation.put(updated, payload(), lease()))
                 : random.list(0, 5, this::mutation);
-        List<Map<String, String>> headers = random.below(4) > 0
-                ? List.of()
-                : mutations.stream()
-                        .map(unused -> random.map(2, () -> "h" + random.text(3), () -> random.text(5)))
-                        .toList();
+        List<Map<String, String>> headers = headers(mutations);
         Selection selection = random.below(2) == 0 ? Selection.none() : selection();
         return new Commit(
                 topic,
@@ -81,15 +82,12 @@ final class RandomCommits {
     }
 
     /** Returns a single put whose sender knows the head. */
-    Commit put() {
+    public Commit put() {
         String key = key();
         List<Check> checks = random.list(
                 0,
                 1,
-                () -> random.oneOf(
-                        () -> Check.versionIs(key, seen.getOrDefault(key, Version.ABSENT)),
-                        () -> Check.absent(key),
-                        this::check));
+                () -> random.oneOf(() -> Check.versionIs(key, version(key)), () -> Check.absent(key), this::check));
         return new Commit(
                 topic,
                 new RequestId(sender, ++sequence),
@@ -101,13 +99,91 @@ final class RandomCommits {
                 random.list(0, 1, () -> random.map(1, () -> "h", () -> random.text(5))));
     }
 
+    /** Returns updates of the single state whose sender takes that state for the latest change. Some senders are behind. */
+    public Commit update() {
+        Version assumed = random.below(5) == 0 ? formerState : version("");
+        formerState = version("");
+        return next(assumed, List.of(Check.versionIs("", assumed)), plainPuts(() -> ""), Selection.none());
+    }
+
+    /** Returns puts with version checks, as a map sends them. */
+    public Commit puts() {
+        Supplier<String> keys = () -> random.of("", "a", "\ud800");
+        return next(head, versionChecks(keys), plainPuts(keys), Selection.none());
+    }
+
+    /** Returns a commit that leaves or joins a queue, as a lock sends it. */
+    public Commit queue() {
+        List<String> leaving = seen.keySet().stream()
+                .filter(key -> key.startsWith("q"))
+                .sorted(Comparator.reverseOrder())
+                .limit(random.below(3))
+                .toList();
+        List<Mutation> mutations = new ArrayList<>();
+        leaving.forEach(key -> mutations.add(Mutation.delete(key)));
+        mutations.addAll(
+                random.list(0, 2, () -> Mutation.putSequential("q", payload(), new LeaseRule.Set("first", 30))));
+        return next(
+                head,
+                leaving.stream()
+                        .<Check>map(key -> Check.versionIs(key, version(key)))
+                        .toList(),
+                mutations,
+                random.of(Selection.none(), new Selection.Range("q", null, 3, Selection.Order.DESCENDING)));
+    }
+
+    /** Returns a new entry, a sequential entry and an addition, as an event store sends them. */
+    public Commit append() {
+        List<Mutation> mutations = List.of(
+                Mutation.put("event" + sequence, payload()),
+                Mutation.putSequential("s", payload(), LeaseRule.none()),
+                Mutation.add("total", random.below(9)));
+        return next(head, versionChecks(() -> "total"), mutations, Selection.none());
+    }
+
+    private Commit next(Version known, List<Check> checks, List<Mutation> mutations, Selection selection) {
+        return new Commit(
+                topic,
+                new RequestId(sender, ++sequence),
+                known,
+                checks,
+                mutations,
+                selection,
+                options,
+                headers(mutations));
+    }
+
+    private List<Map<String, String>> headers(List<Mutation> mutations) {
+        return random.below(4) > 0
+                ? List.of()
+                : mutations.stream()
+                        .map(unused -> random.map(2, () -> "h" + random.text(3), () -> random.text(5)))
+                        .toList();
+    }
+
+    private List<Mutation> plainPuts(Supplier<String> keys) {
+        return random.list(
+                1, 3, () -> Mutation.put(keys.get(), payload(), random.of(LeaseRule.none(), LeaseRule.keep())));
+    }
+
+    private List<Check> versionChecks(Supplier<String> keys) {
+        return random.list(0, 2, () -> {
+            String key = keys.get();
+            return Check.versionIs(key, random.below(5) == 0 ? head : version(key));
+        });
+    }
+
+    private Version version(String key) {
+        return seen.getOrDefault(key, Version.ABSENT);
+    }
+
     /** Returns a commit that only reads. */
-    Commit reading(Selection selection) {
+    public Commit reading(Selection selection) {
         return new Commit(
                 topic, new RequestId(sender, ++sequence), Version.ABSENT, List.of(), List.of(), selection, options);
     }
 
-    Selection selection() {
+    public Selection selection() {
         return random.below(2) == 0
                 ? Selection.keys(random.list(1, 4, this::key))
                 : new Selection.Range(
@@ -117,22 +193,24 @@ final class RandomCommits {
                         random.of(Selection.Order.class));
     }
 
-    String key() {
+    public String key() {
         return KEYS.get(random.below(KEYS.size()));
     }
 
     /** Remembers the versions in a result for later checks. */
-    void learn(CommitResult result) {
+    public void learn(CommitResult result) {
         head = result.head().isNewerThan(head) ? result.head() : head;
         if (result instanceof CommitResult.Committed committed) {
-            LogRecord.changes(committed.outcomes(), true).forEach(change -> seen.put(change.key(), change.version()));
+            committed.outcomes().stream()
+                    .filter(Objects::nonNull)
+                    .forEach(change -> seen.put(change.key(), change.version()));
         }
     }
 
     private Check check() {
         String key = key();
         return random.oneOf(
-                () -> Check.versionIs(key, seen.getOrDefault(key, Version.ABSENT)),
+                () -> Check.versionIs(key, version(key)),
                 () -> Check.absent(key),
                 () -> Check.exists(key),
                 () -> Check.fence(key, new Version(random.between(1, 2), random.between(0, 20), random.between(1, 2))));
