@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.distsync.backend.redis.internal.script.GroupScript.Call;
+import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
@@ -9,9 +11,12 @@ import io.lettuce.core.protocol.AsyncCommand;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The codec of one connection, which counts the signs of life of the server. The driver decodes each string as soon as it has arrived,
@@ -39,14 +44,16 @@ final class CountingCodec extends ByteArrayCodec {
     }
 
     /** Returns a script call whose reply also counts while a long string is arriving. */
-    AsyncCommand<byte[], byte[], List<Object>> evalsha(String digest, byte[][] keys, byte[][] arguments) {
-        CommandArgs<byte[], byte[]> all = new CommandArgs<>(this)
-                .add(digest)
-                .add(keys.length)
-                .addKeys(keys)
-                .addValues(arguments);
+    AsyncCommand<byte[], byte[], List<Object>> evalsha(Supplier<Call> source, Function<Kind, String> digests) {
         Reply reply = new Reply(this);
-        return new AsyncCommand<>(new Command<>(CommandType.EVALSHA, reply, all) {
+        return new AsyncCommand<>(new Command<>(CommandType.EVALSHA, reply, new CommandArgs<>(this)) {
+            @Override
+            public void encode(ByteBuf out) {
+                Call call = source.get();
+                args = new CommandArgs<>(CountingCodec.this).add(digests.apply(call.kind())).add(call.keys().length).addKeys(call.keys()).addValues(call.arguments());
+                super.encode(out);
+            }
+
             // The driver calls this method whenever bytes have arrived, and also when it sends the command.
             @Override
             public CommandOutput<byte[], byte[], List<Object>> getOutput() {

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.distsync.backend.redis.internal.script.GroupScript.Call;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.lettuce.core.RedisChannelHandler;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,8 +52,9 @@ public record Session(
         return commandConnection.async();
     }
 
-    CompletionStage<List<?>> evalsha(Kind kind, byte[][] keys, byte[][] arguments) {
-        var command = CountingCodec.of(commandConnection).evalsha(script(kind).digest(), keys, arguments);
+    /** Queues a script call. The driver's thread obtains the call when it writes to the connection. */
+    CompletionStage<List<?>> evalsha(Supplier<Call> call) {
+        var command = CountingCodec.of(commandConnection).evalsha(call, kind -> script(kind).digest());
         var unused = commandConnection.dispatch(command);
         return command.thenApply(reply -> reply);
     }

@@ -9,6 +9,9 @@ local function commit()
 end
 
 local reply = commit()
+if not mayHavePlaces then -- @grouped
+  return reply -- @grouped
+end -- @grouped
 -- KEYS has this key only behind a proxy, because a cluster rejects a script with a missing key while its slot migrates.
 local queue = KEYS[1] and '@prefix@turns:{' .. ARGV[1] .. '}'
 if not queue or redis.pcall('EXISTS', queue) ~= 1 then
