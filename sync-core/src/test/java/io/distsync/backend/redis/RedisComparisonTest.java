@@ -130,8 +130,8 @@ class RedisComparisonTest extends RedisTestCase {
         Commit next() {
             if (!sent.isEmpty() && random.below(3) == 0) {
                 shape = List.<Supplier<Commit>>of(
-                                commits::commit, commits::update, commits::puts, commits::queue, commits::append)
-                        .get(random.below(5));
+                                commits::commit, commits::update, commits::updateEntry, commits::puts, commits::queue, commits::append)
+                        .get(random.below(6));
             }
             Commit commit = !sent.isEmpty() && random.below(8) == 0 ? sent.get(random.below(sent.size())) : shape.get();
             sent.add(commit);

@@ -106,6 +106,12 @@ public final class RandomCommits {
         return next(assumed, List.of(Check.versionIs("", assumed)), plainPuts(() -> ""), Selection.none());
     }
 
+    /** Returns updates of one entry of a map. Some senders do not know the head. */
+    public Commit updateEntry() {
+        String key = random.of("a", "\ud800");
+        return next(random.of(head, version(key)), List.of(Check.versionIs(key, version(key))), plainPuts(() -> key), Selection.none());
+    }
+
     /** Returns puts with version checks, as a map sends them. */
     public Commit puts() {
         Supplier<String> keys = () -> random.of("", "a", "\ud800");
