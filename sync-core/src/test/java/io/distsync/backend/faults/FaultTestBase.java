@@ -73,12 +73,16 @@ abstract class FaultTestBase {
             throws Exception {
         try (FaultRun run = new FaultRun(store, backends, settings, nothingLeftBehind, seed)) {
             run.start();
+            awaitGroup();
             fault.inject(run, new Random(seed));
             finish(run, impact);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
     }
+
+    /** Waits until a node sends several commits in one request, if the suite observes that. */
+    void awaitGroup() {}
 
     /** Checks backend-specific guarantees after the workers have stopped. */
     void checkBackendGuarantees(FaultRun run, FaultImpact impact) {}
@@ -97,6 +101,7 @@ abstract class FaultTestBase {
             long turns = run.turns();
             run.awaitEachNode(30);
             run.awaitTurnAfter(turns);
+            awaitGroup();
         }
         log.info("{}; {} turns", GuaranteeChecker.check(run, impact), run.turns());
         checkBackendGuarantees(run, impact);

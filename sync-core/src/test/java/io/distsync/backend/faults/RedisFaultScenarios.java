@@ -7,14 +7,13 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.faults.Call.UnknownReason;
 import io.distsync.backend.faults.FaultRun.Settings;
+import io.distsync.backend.redis.HeldDriver;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.List;
@@ -39,17 +38,17 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
             "for _, key in ipairs(redis.call('KEYS', 'req:*')) do redis.call('DEL', key) end "
                     + "for _, key in ipairs(redis.call('KEYS', 'old:*')) do redis.call('DEL', key) end";
 
-    private static RedisClient driver;
+    private static HeldDriver driver;
 
     @BeforeAll
     static void startDriver() {
-        driver = RedisClient.create();
-        driver.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
+        driver = new HeldDriver();
+        driver.lag();
     }
 
     @AfterAll
     static void stopDriver() {
-        driver.shutdown();
+        driver.close();
     }
 
     @Override
@@ -63,7 +62,7 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
     }
 
     private SyncBackend connect(RedisURI uri, Settings settings) {
-        return backend(RedisSyncBackend.builder(driver, uri)
+        return backend(RedisSyncBackend.builder(driver.client(), uri)
                 .heartbeat(Duration.ofMillis(250))
                 .connectTimeout(Duration.ofSeconds(1))
                 .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
@@ -82,6 +81,22 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
     @Override
     String commitRequestText() {
         return "EVALSHA";
+    }
+
+    @Override
+    void awaitGroup() {
+        long sent = driver.groups();
+        eventually("a node sends a group").until(() -> driver.groups() > sent);
+    }
+
+    @FullBuildTest
+    @Test
+    @DisplayName("replies to groups are lost")
+    void lostRepliesToGroups() throws Exception {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
+            run.nodes().forEach(node -> node.proxy().loseRepliesTo(HeldDriver.PAIR, 2));
+            awaitFaults(run, 2 * run.nodes().size());
+        });
     }
 
     // --- the server -------------------------------------------------------------------------------------------------

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,13 +50,15 @@ class RedisComparisonTest extends RedisTestCase {
 
     private final Set<String> kinds = new HashSet<>();
     private long now = 1_700_000_000_000L;
+    private HeldDriver held;
     private SyncBackend backend;
 
     @BeforeEach
     void open() {
         advance(0);
+        held = new HeldDriver();
         Iterator<Kind> scripts = List.of(Kind.values()).iterator();
-        RedisSyncBackend.Builder builder = RedisSyncBackend.builder(driver, RedisURI.create(server.uri()))
+        RedisSyncBackend.Builder builder = RedisSyncBackend.builder(held.client(), RedisURI.create(server.uri()))
                 .withoutSweeps()
                 .heartbeat(Duration.ofMinutes(1))
                 .rewriteScripts(script -> RedisFixture.onTestClock(recordingReplies(scripts.next(), script)));
@@ -65,6 +68,7 @@ class RedisComparisonTest extends RedisTestCase {
     @AfterEach
     void close() {
         backend.close();
+        held.close();
     }
 
     @Test
@@ -90,14 +94,42 @@ class RedisComparisonTest extends RedisTestCase {
                 .contains("QUEUE C", "QUEUE G", "APPEND C", "APPEND G");
     }
 
+    @Test
+    void eachMemberOfAGroupAgrees() {
+        RandomTrials.run(TRIALS / 5, random -> {
+            List<Sender> senders =
+                    Stream.generate(() -> new Sender(random)).limit(8).toList();
+            for (int step = 0; step < 60; step++) {
+                List<Commit> commits = senders.stream().map(Sender::next).toList();
+                List<CompletionStage<CommitResult>> replies = held.commitTogether(backend, commits);
+                for (int i = 0; i < senders.size(); i++) {
+                    senders.get(i).compare(commits.get(i), replies.get(i));
+                }
+            }
+            senders.forEach(Sender::compareStoredData);
+        });
+
+        assertThat(strings("SMEMBERS", REPLIES))
+                .contains("grouped UPDATE C", "grouped UPDATE X", "grouped UPDATE G")
+                .contains("grouped PUT C", "grouped PUT X", "grouped PUT G");
+    }
+
     /** Makes a commit script record its name with the first letter of each reply. */
     private static String recordingReplies(Kind kind, String script) {
+        int put = script.indexOf("local function put(");
+        return kind == Kind.GROUP
+                ? recordingReplies("grouped UPDATE", script.substring(0, put))
+                        + recordingReplies("grouped PUT", script.substring(put))
+                : recordingReplies(kind.name(), script);
+    }
+
+    private static String recordingReplies(String name, String script) {
         String call = "local reply = commit()";
         return script.replace(
                 call,
                 call
                         + " redis.call('SADD', '%s', '%s ' .. string.sub(reply[1] or reply, 1, 1))"
-                                .formatted(REPLIES, kind));
+                                .formatted(REPLIES, name));
     }
 
     private void advance(int millis) {
@@ -130,7 +162,12 @@ class RedisComparisonTest extends RedisTestCase {
         Commit next() {
             if (!sent.isEmpty() && random.below(3) == 0) {
                 shape = List.<Supplier<Commit>>of(
-                                commits::commit, commits::update, commits::updateEntry, commits::puts, commits::queue, commits::append)
+                                commits::commit,
+                                commits::update,
+                                commits::updateEntry,
+                                commits::puts,
+                                commits::queue,
+                                commits::append)
                         .get(random.below(6));
             }
             Commit commit = !sent.isEmpty() && random.below(8) == 0 ? sent.get(random.below(sent.size())) : shape.get();

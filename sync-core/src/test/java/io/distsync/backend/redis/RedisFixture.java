@@ -100,6 +100,9 @@ public class RedisFixture implements BackendFixture {
 
     /** Makes a fast script always fall back to the general script. */
     static String alwaysFallingBack(String script) {
+        if (script.contains("mayHavePlaces")) { // each member of a group has its own reply
+            return script.replace("local reply = commit()", "local reply = {'G'}");
+        }
         return script.contains("{'G'}")
                 ? "return {'G'}"
                 : script.replace("local renewed = 0", "local renewed, stored = 0, {}");

@@ -109,7 +109,11 @@ public final class RandomCommits {
     /** Returns updates of one entry of a map. Some senders do not know the head. */
     public Commit updateEntry() {
         String key = random.of("a", "\ud800");
-        return next(random.of(head, version(key)), List.of(Check.versionIs(key, version(key))), plainPuts(() -> key), Selection.none());
+        return next(
+                random.of(head, version(key)),
+                List.of(Check.versionIs(key, version(key))),
+                plainPuts(() -> key),
+                Selection.none());
     }
 
     /** Returns puts with version checks, as a map sends them. */

@@ -50,7 +50,11 @@ final class CountingCodec extends ByteArrayCodec {
             @Override
             public void encode(ByteBuf out) {
                 Call call = source.get();
-                args = new CommandArgs<>(CountingCodec.this).add(digests.apply(call.kind())).add(call.keys().length).addKeys(call.keys()).addValues(call.arguments());
+                args = new CommandArgs<>(CountingCodec.this)
+                        .add(digests.apply(call.kind()))
+                        .add(call.keys().length)
+                        .addKeys(call.keys())
+                        .addValues(call.arguments());
                 super.encode(out);
             }
 

@@ -54,7 +54,8 @@ public record Session(
 
     /** Queues a script call. The driver's thread obtains the call when it writes to the connection. */
     CompletionStage<List<?>> evalsha(Supplier<Call> call) {
-        var command = CountingCodec.of(commandConnection).evalsha(call, kind -> script(kind).digest());
+        var command = CountingCodec.of(commandConnection)
+                .evalsha(call, kind -> script(kind).digest());
         var unused = commandConnection.dispatch(command);
         return command.thenApply(reply -> reply);
     }

@@ -86,14 +86,16 @@ public final class GroupScript {
             return replies;
         }
         if (replies.size() != members.size()) {
-            throw new MalformedDataException("the reply describes " + replies.size() + " commits, not " + members.size());
+            throw new MalformedDataException(
+                    "the reply describes " + replies.size() + " commits, not " + members.size());
         }
         if (!(replies.get(index) instanceof List<?> own)) {
             return replies.subList(index, index + 1);
         }
         if (Replies.text(own, 0).equals("U")) {
             String topic = new String(member(index).arguments()[0], StandardCharsets.US_ASCII);
-            throw new OutcomeUnknownException("Redis aborted a commit to topic '" + topic + "': " + Replies.text(own, 1));
+            throw new OutcomeUnknownException(
+                    "Redis aborted a commit to topic '" + topic + "': " + Replies.text(own, 1));
         }
         return own;
     }
