@@ -116,7 +116,7 @@ class RedisComparisonTest extends RedisTestCase {
 
     /** Makes a commit script record its name with the first letter of each reply. */
     private static String recordingReplies(Kind kind, String script) {
-        int put = script.indexOf("local function put(");
+        int put = script.indexOf("local put =");
         return kind == Kind.GROUP
                 ? recordingReplies("grouped UPDATE", script.substring(0, put))
                         + recordingReplies("grouped PUT", script.substring(put))

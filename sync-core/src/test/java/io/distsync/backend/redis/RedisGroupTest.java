@@ -182,7 +182,7 @@ class RedisGroupTest extends RedisTestCase {
     @ParameterizedTest
     @ValueSource(strings = {"OOM", "WRONGTYPE", "NOPERM", "READONLY", "NOSCRIPT"})
     void errorAfterAWriteLeavesOnlyItsCommitUnknown(String code) {
-        String write = "redis.call('HSET', young, request, ARGV[3])";
+        String write = "payloadField, value)";
         backend = own(at(proxy.port())
                 .broadcaster(new UnavailableBroadcaster())
                 .rewriteScripts(script -> script.replace(
@@ -205,7 +205,8 @@ class RedisGroupTest extends RedisTestCase {
     @Test
     void groupNeedsOnlyCommandsThatTheHandshakeChecks() {
         List<Commit> commits = prepare(3, 1);
-        server.call("ACL SETUSER default -@all +acl +evalsha +exists +time +hmget +hset +xadd +publish".split(" "));
+        server.call(
+                "ACL SETUSER default -@all +acl +evalsha +exists +time +hmget +hset +hsetnx +xadd +publish".split(" "));
 
         commitTogether(commits).forEach(RedisGroupTest::assertCommitted);
 
@@ -233,6 +234,29 @@ class RedisGroupTest extends RedisTestCase {
         commitTogether(commits).forEach(reply -> assertFails(reply, NotAppliedException.class));
 
         assertThat(commits).allMatch(commit -> logged(commit.topic()) == 1);
+    }
+
+    @Test
+    void memberWithALostLogLeavesNoReceiptAndOpensAnEpoch() {
+        List<Commit> commits = prepare(2, 1);
+        server.call("DEL", "stream:{t1}");
+
+        CommitResult result = answer(commitTogether(commits).get(1));
+
+        assertThat(result).isInstanceOf(Committed.class);
+        assertThat(result.head().epoch()).isGreaterThan(commits.get(1).known().epoch());
+    }
+
+    @Test
+    void memberDoesNotHideTheLossOfItsRequestMemory() {
+        Commit forgotten = commit("t1", List.of(), List.of(Mutation.add("sum", 1)));
+        assertCommitted(backend.commit(forgotten));
+        List<Commit> commits = prepare(2, 1);
+        server.call("DEL", "req:{t1}");
+
+        commitTogether(commits).forEach(RedisGroupTest::assertCommitted);
+
+        assertThat(answer(backend.commit(forgotten))).isInstanceOf(CommitResult.TooOld.class);
     }
 
     @Test

@@ -66,8 +66,9 @@ public final class GroupScript {
             return members.get(0);
         }
         ByteBuffer shapes = ByteBuffer.allocate(2 * members.size());
-        List<byte[]> keys = new ArrayList<>();
-        List<byte[]> arguments = new ArrayList<>(List.of(shapes.array()));
+        List<byte[]> keys = new ArrayList<>(5 * members.size());
+        List<byte[]> arguments = new ArrayList<>(16 * members.size());
+        arguments.add(shapes.array());
         for (Call member : members) {
             shapes.put((byte) (member.kind() == Kind.UPDATE ? 1 : 2)).put((byte) member.arguments().length);
             Collections.addAll(keys, member.keys());

@@ -97,7 +97,7 @@ if S.missing then
   startHistory(knownEpoch)
 end
 -- The request memory may have been evicted or deleted. Each effective commit writes to the younger generation, which
--- later becomes the older one, so a missing key means a loss. The fast scripts check the empty field instead.
+-- later becomes the older one, so a missing key means a loss. The section "admit" checks the empty field instead.
 if S.revision > 0 and redis.call('EXISTS', S.young, S.old) < (S.generation > 0 and 2 or 1) then
   redis.call('UNLINK', S.young, S.old)
   S.horizon, S.generation, S.infoChanged = S.epochPrefix .. text(S.revision), 0, true

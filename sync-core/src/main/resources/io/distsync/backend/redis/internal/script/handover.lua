@@ -8,6 +8,7 @@ local function commit()
 @body@
 end
 
+return function() -- @grouped
 local reply = commit()
 if not mayHavePlaces then -- @grouped
   return reply -- @grouped
@@ -61,3 +62,4 @@ elseif #contended > 0 then
   return {outcome .. 'Q', contended, unpack(reply)}
 end
 return reply
+end -- @grouped
