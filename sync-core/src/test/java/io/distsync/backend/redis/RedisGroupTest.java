@@ -200,6 +200,15 @@ class RedisGroupTest extends RedisTestCase {
         server.call("ACL", "SETUSER", "default", "-hset");
 
         commitTogether(commits).forEach(reply -> assertFails(reply, OutcomeUnknownException.class));
+
+        server.call("ACL", "SETUSER", "default", "+hset");
+        for (Commit retry : commits) {
+            Version written = answer(backend.commit(retry)).head();
+            assertThat(answer(backend.read(retry.topic(), Selection.keys("", "key")))
+                            .entries())
+                    .singleElement()
+                    .matches(entry -> entry.version().equals(written));
+        }
     }
 
     @Test
