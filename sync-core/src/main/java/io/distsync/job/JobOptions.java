@@ -76,7 +76,8 @@ public final class JobOptions {
 
     /**
      * Returns a copy with the age beyond which a due time is recorded as missed, whatever {@link #withCatchUp} allows. The default
-     * is no limit. The age applies neither to a fixed delay, nor to the further attempts of a run that has started.
+     * is no limit. The age also ends the repeats of an interrupted or lost run. For a retry, it counts from the end of the retry
+     * delay. It applies neither to a fixed delay nor to a manual run.
      *
      * @throws IllegalArgumentException if the age is shorter than a second or longer than 100 years
      * @since 0.3.0

@@ -98,7 +98,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     }
 
     /**
-     * Starts an attempt on an unclaimed slot whose action time has come. The result is unclaimed if all due times are missed. An
+     * Starts an attempt on an unclaimed slot whose action time has come. The result is unclaimed if it only records a miss. An
      * unfinished run comes first if it may start, and a request comes before the schedule.
      *
      * @param now the time by which due times have come
@@ -110,6 +110,10 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         Progress progress = facts.progress();
         Run postponed = facts.state().postponed();
         if (run != null && (!facts.isRequested() || (run.time() <= now && !facts.holdsBack(run)))) {
+            if (isTooLate(run, now)) {
+                HistoryItem missed = missed(run.due(), run.due(), node, stamp);
+                return transition(facts, progress.max(new Progress(run.due(), 0, 0)), postponed, null, missed);
+            }
             Run next = new Run(run.due(), run.manual(), run.attempt() + 1, run.failures(), run.losses(), node, stamp);
             return transition(facts, progress, next, postponed, null);
         }
@@ -123,11 +127,22 @@ record JobRule(JobSchedule schedule, JobOptions options) {
         if (lastMissed < first) {
             return transition(facts, progress, new Run(first, false, 1, 0, 0, node, stamp), null, null);
         }
-        String detail = "up to " + Instant.ofEpochMilli(lastMissed);
-        HistoryItem missed = new HistoryItem(first, false, 0, node, stamp, stamp, JobOutcome.MISSED, true, detail);
+        HistoryItem missed = missed(first, lastMissed, node, stamp);
         long due = schedule.after(lastMissed, first);
         Run next = due <= now ? new Run(due, false, 1, 0, 0, node, stamp) : null;
         return transition(facts, progress.max(new Progress(lastMissed, 0, 0)), next, null, missed);
+    }
+
+    /** The age of a repeat counts from the due time, and that of a retry from the end of its delay. */
+    private boolean isTooLate(Run waiting, long now) {
+        return !waiting.manual()
+                && schedule.kind() != JobSchedule.Kind.DELAY
+                && now - Math.max(waiting.due(), waiting.time()) > options.maxCatchUpAgeMillis();
+    }
+
+    private static HistoryItem missed(long first, long last, String node, long stamp) {
+        String detail = "up to " + Instant.ofEpochMilli(last);
+        return new HistoryItem(first, false, 0, node, stamp, stamp, JobOutcome.MISSED, true, detail);
     }
 
     /** Returns the last due time that does not run, or a time before the first one. Bisects, because a year can have millions. */

@@ -28,6 +28,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JobRuleTest {
 
@@ -319,6 +321,36 @@ class JobRuleTest {
         job.end(LOST, T + 5);
 
         assertThat(job.actionTime()).isEqualTo(T + 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INTERRUPTED, 60000", "LOST, 60000", "FAILED, 660005", "TIMED_OUT, 660005"})
+    void furtherAttemptIsMissedBeyondTheMaximumAge(JobOutcome outcome, long latestStart) {
+        JobOptions options =
+                DEFAULTS.withMaxCatchUpAge(Duration.ofMinutes(1)).withRetries(1).withRetryDelay(Duration.ofMinutes(10));
+        Job timely = new Job(HOURLY, options);
+        Job late = new Job(HOURLY, options);
+        for (Job job : List.of(timely, late)) {
+            job.start(T);
+            job.end(outcome, T + 5);
+        }
+
+        assertThat(timely.drain(T + latestStart)).containsExactly(T);
+        assertThat(late.drain(T + latestStart + 1)).isEmpty();
+        assertThat(late.history).extracting(HistoryItem::outcome).containsExactly(outcome, JobOutcome.MISSED);
+        assertThat(late.drain(T + HOUR)).containsExactly(T + HOUR);
+    }
+
+    @Test
+    void manualRunAndFixedDelayAreRepeatedAtAnyAge() {
+        JobOptions options = DEFAULTS.withMaxCatchUpAge(Duration.ofMinutes(1));
+        Job manual = new Job(JobSchedule.manual(), options);
+        manual.definition = manual.definition.withRequest(T);
+
+        for (Job job : List.of(manual, new Job(JobSchedule.fixedDelay(Duration.ofHours(1)), options))) {
+            job.attempt(LOST);
+            assertThat(job.drain(T + HOUR)).containsExactly(T);
+        }
     }
 
     @Test

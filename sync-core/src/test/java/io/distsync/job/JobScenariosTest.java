@@ -217,6 +217,18 @@ class JobScenariosTest {
     }
 
     @Test
+    void interruptedRunIsNotRepeatedBeyondTheMaximumAge() {
+        world.start("a", running(every(60), JobOptions.defaults().withMaxCatchUpAge(Duration.ofSeconds(20)), 5_000));
+        SimulatedNode node = awaitFirstCall();
+
+        world.shutDown(node, 30_000, node.application);
+        world.run(70_000);
+
+        assertThat(job.outcomes()).containsExactly(INTERRUPTED, MISSED, SUCCEEDED);
+        assertThat(job.calls).extracting(Call::due).isEqualTo(atSeconds(60, 120));
+    }
+
+    @Test
     void crashIsRepeatedOnlyAsOftenAsAllowed() {
         world.startThree(running(every(60), PERSISTENT.withRepeats(1), 1_000));
 
