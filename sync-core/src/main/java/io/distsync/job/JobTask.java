@@ -1,5 +1,6 @@
 package io.distsync.job;
 
+import io.distsync.internal.concurrent.ForeignWork;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +19,8 @@ public interface JobTask {
     void run(JobRun run) throws Exception;
 
     /**
-     * Returns a task that waits for the stage of an action. A failed stage fails the attempt, and an interrupt cancels the stage.
+     * Returns a task that waits for the stage of an action. A failed stage fails the attempt. An interrupt neither cancels the stage
+     * nor ends the wait, so long work should check {@link JobRun#isValid}, and the stage must always complete.
      *
      * @since 0.3.0
      */
@@ -28,10 +30,7 @@ public interface JobTask {
             CompletableFuture<?> work = Objects.requireNonNull(action.start(run), "the stage of the action")
                     .toCompletableFuture();
             try {
-                work.get();
-            } catch (InterruptedException e) {
-                work.cancel(true);
-                throw e;
+                ForeignWork.awaitEnd(work);
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof Exception cause ? cause : e;
             }

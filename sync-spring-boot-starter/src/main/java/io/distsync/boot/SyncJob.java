@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  * <p><b>The method</b> has no parameter or one {@link JobRun}. If it returns a future or a reactive type, or is a suspending
  * function, the attempt ends with that result. Other results are ignored. The method cannot be {@code @Async}. Each attempt looks
  * up the bean, and calls it with its advice. A call from application code is an ordinary call, and can overlap with a run.
+ * An interrupt cancels a subscription or a coroutine. A future is never cancelled, and counts as running until it completes.
  *
  * <p>Each of several annotations on a method declares a job with its own name. These jobs do not exclude each other.
  *

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.method;
 
+import io.distsync.internal.concurrent.ForeignWork;
 import io.micrometer.observation.Observation;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -36,33 +37,30 @@ public final class JobResult {
                 || (result != null && isPublisher(result.getClass()));
     }
 
-    /** Waits for an asynchronous result, and cancels it after an interrupt. */
+    /** Waits for an asynchronous result. An interrupt cancels a subscription, but never a future. */
     static void await(@Nullable Object result, @Nullable Observation observation)
             throws InterruptedException, ExecutionException {
-        if (result == null || !isAsynchronous(result)) {
-            return;
-        }
-        Future<?> work = start(result, observation);
-        try {
-            work.get();
-        } catch (InterruptedException e) {
-            work.cancel(true);
-            throw e;
+        if (result instanceof CompletionStage<?> stage) {
+            ForeignWork.awaitEnd(stage.toCompletableFuture());
+        } else if (result instanceof Future<?> future) {
+            ForeignWork.awaitEnd(future);
+        } else if (result != null && isPublisher(result.getClass())) {
+            drain(result, observation);
         }
     }
 
-    private static Future<?> start(Object result, @Nullable Observation observation) {
-        if (result instanceof CompletionStage<?> stage) {
-            return stage.toCompletableFuture();
-        }
-        if (result instanceof Future<?> future) {
-            return future;
-        }
+    private static void drain(Object result, @Nullable Observation observation)
+            throws InterruptedException, ExecutionException {
         Flow.Publisher<?> publisher =
                 result instanceof Flow.Publisher<?> flow ? flow : ReactiveStreams.adapt(result, observation);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         publisher.subscribe(new Drain(ended));
-        return ended;
+        try {
+            ended.get();
+        } catch (InterruptedException e) {
+            ended.cancel(true);
+            throw e;
+        }
     }
 
     private record Drain(CompletableFuture<Void> ended) implements Flow.Subscriber<Object> {

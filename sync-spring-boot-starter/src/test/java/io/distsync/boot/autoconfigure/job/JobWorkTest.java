@@ -14,6 +14,7 @@ import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.job.JobOptions;
 import io.distsync.job.JobOutcome;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobSchedule;
@@ -23,14 +24,19 @@ import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -88,6 +94,11 @@ class JobWorkTest {
         return switch (type) {
             case "future" -> work;
             case "stage" -> work.minimalCompletionStage();
+            case "task" -> {
+                FutureTask<?> task = new FutureTask<>(work::join);
+                new Thread(task).start();
+                yield task;
+            }
             case "mono" -> Mono.fromFuture(work);
             default -> org.reactivestreams.FlowAdapters.toFlowPublisher(Mono.fromFuture(work));
         };
@@ -107,7 +118,7 @@ class JobWorkTest {
     @ParameterizedTest
     @ValueSource(classes = {Object.class, ThreadPoolTaskScheduler.class, SimpleAsyncTaskScheduler.class})
     @ExtendWith(OutputCaptureExtension.class)
-    void interruptCancelsTheResultOnAnyThread(Class<?> scheduler, CapturedOutput output) throws Exception {
+    void interruptCancelsASubscriptionOnAnyThread(Class<?> scheduler, CapturedOutput output) throws Exception {
         var context = startRun(scheduler, () -> result("mono"));
 
         jobs(context).stop().join();
@@ -162,6 +173,83 @@ class JobWorkTest {
         MicrometerJobMetrics metrics = new MicrometerJobMetrics(registry, jobs::status, TimeSource.system(), 1);
         metrics.onApplicationEvent(new ContextRefreshedEvent(context));
         assertThat(registry.get("sync.jobs.blocked").gauge().value()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "future, java.lang.Object",
+        "stage, java.lang.Object",
+        "task, java.lang.Object",
+        "unannotated, java.lang.Object",
+        "future, org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler",
+        "future, org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler"
+    })
+    @DisplayName(
+            "J9: a future that outlasts the time limit keeps its lease, and its node reports it and starts no other run")
+    void overdueFutureCountsAsRunning(String type, Class<?> scheduler) {
+        AtomicInteger calls = new AtomicInteger();
+        Callable<?> body = () -> {
+            calls.incrementAndGet();
+            return result(type);
+        };
+        boolean annotated = !type.equals("unannotated");
+        var context = applications.start(
+                it -> {
+                    it.register(scheduler);
+                    if (annotated) {
+                        it.registerBean(Job.class, () -> new Job(body));
+                    }
+                },
+                "limit=200ms",
+                "lease=1h");
+        SyncJobs jobs = jobs(context);
+        if (!annotated) {
+            JobOptions options =
+                    JobOptions.defaults().withTimeLimit(Duration.ofMillis(200)).withLease(Duration.ofHours(1));
+            jobs.schedule("job", JobSchedule.manual(), options, JobTask.async(run -> {
+                calls.incrementAndGet();
+                return work;
+            }));
+        }
+
+        eventually().until(() -> {
+            jobs.trigger("job");
+            return calls.get() > 1
+                    || (calls.get() == 1
+                            && String.valueOf(jobs.status().get(0).problem()).contains("still runs"));
+        });
+
+        assertThat(calls).hasValue(1);
+        assertThat(work).isNotDone();
+        assertThat(jobs.fetchStatus().get(0).running()).hasSize(1);
+        work.complete(null);
+        assertThat(outcomes(context)).contains(JobOutcome.TIMED_OUT);
+        eventually().until(() -> {
+            jobs.trigger("job");
+            return calls.get() > 1;
+        });
+    }
+
+    @Test
+    @DisplayName("J10: a node that stops does not free the lease of a pending future")
+    void pendingFutureKeepsItsLeaseAtShutdown() throws Exception {
+        var context = applications.start(
+                it -> it.registerBean(
+                        Job.class,
+                        () -> new Job(() -> {
+                            entered.countDown();
+                            return result("future");
+                        })),
+                "sync.jobs.stop-timeout=0s",
+                "lease=1h");
+        jobs(context).trigger("job");
+        entered.await();
+
+        context.close();
+
+        assertThat(jobs(applications.start(Object.class)).fetchStatus().get(0).running())
+                .hasSize(1);
+        assertThat(work).isNotDone();
     }
 
     static class Asynchronous {
