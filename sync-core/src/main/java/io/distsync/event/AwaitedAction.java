@@ -163,9 +163,6 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
             stage = Objects.requireNonNull(action.handle(event, token), "the handler returned null instead of a future")
                     .toCompletableFuture();
         } catch (Throwable e) {
-            if (e instanceof InterruptedException) {
-                started.values().forEach(Effect::cancel);
-            }
             return Effect.completed(event.stream(), CompletableFuture.failedFuture(e));
         }
         CompletableFuture<?> outcome = stage.copy();
@@ -181,28 +178,23 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
         return new Effect(event.stream(), stage, outcome);
     }
 
-    /** Tests the condition after each completion. An interrupt cancels all effects. */
-    private void await(BooleanSupplier condition) throws InterruptedException {
+    /** Tests the condition after each completion. An interrupt cancels nothing, because that would end the term, but not the work. */
+    private void await(BooleanSupplier condition) {
         completions.drainPermits();
-        try {
-            while (!condition.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
+            try {
                 completions.acquire();
-                completions.drainPermits();
+            } catch (InterruptedException e) {
+                log.debug("The effects of an event handler outlast the shutdown", e);
             }
-        } catch (InterruptedException e) {
-            started.values().forEach(Effect::cancel);
-            throw e;
+            completions.drainPermits();
         }
     }
 
     /** Waits for all effects in flight, so that none overlaps with a call of the next owner. */
     void awaitAll() {
-        try {
-            await(() -> started.values().stream()
-                    .allMatch(effect -> effect.outcome().isDone()));
-        } catch (InterruptedException e) {
-            log.debug("The shutdown has cancelled the effects of an event handler", e);
-        }
+        await(() ->
+                started.values().stream().allMatch(effect -> effect.outcome().isDone()));
     }
 
     /** Returns whether the effect of an event after the checkpoint has succeeded. */

@@ -34,7 +34,7 @@ public final class EventHandler implements EventConsumer {
          *
          * @return a stage that completes with the effect, such as {@code mono.toFuture()}. Its failure counts like an
          *     exception. The next event waits for it, unless the handler has a {@linkplain EventHandlerOptions#withConcurrency
-         *     concurrency} above 1, and it is cancelled if it outlasts the shutdown. It is also cancelled, and
+         *     concurrency} above 1. A shutdown treats it like a call that ignores an interrupt. It is cancelled, and
          *     counts as failed, after the retry time or five minutes, whichever is shorter, but never before the stall time
          */
         CompletionStage<?> handle(RecordedEvent<E> event, FencingToken token) throws Exception;

@@ -133,12 +133,12 @@ class EventHandlerTest {
     }
 
     @Test
-    void interruptCancelsTheFutureAndKeepsItsEvent() {
-        CompletableFuture<Void> called = new CompletableFuture<>();
+    void interruptDoesNotEndTheTermBeforeTheFuture() {
+        CompletableFuture<Thread> called = new CompletableFuture<>();
         CompletableFuture<Void> effect = new CompletableFuture<>();
-        book(1);
+        Version position = book(1);
         store.asyncHandler("mail", fromBeginning(), (event, token) -> {
-                    called.complete(null);
+                    called.complete(Thread.currentThread());
                     return effect;
                 })
                 .start(elections);
@@ -146,10 +146,12 @@ class EventHandlerTest {
 
         CompletableFuture<Void> stopped = store.processing().suspend();
         store.processing().interrupt();
+        eventually().until(() -> !called.join().isInterrupted());
 
+        assertThat(stopped).isNotDone();
+        assertThat(effect.complete(null)).isTrue();
         assertThat(stopped).succeedsWithin(BOUND);
-        assertThat(effect).isCancelled();
-        assertThat(HandlerCheckpoints.stored(service, "accounts", "mail")).isEqualTo(Version.ABSENT);
+        assertThat(HandlerCheckpoints.stored(service, "accounts", "mail")).isEqualTo(position);
     }
 
     @Test
