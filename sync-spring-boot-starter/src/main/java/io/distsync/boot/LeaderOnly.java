@@ -37,7 +37,7 @@ import org.springframework.core.annotation.AliasFor;
  * It runs inside {@code @Async} and {@code @Retryable}.
  *
  * <p><b>Return types.</b> {@code CompletionStage} and {@code CompletableFuture} are supported. Other asynchronous
- * types, such as {@code Mono} and {@code Future}, make startup fail.
+ * types, such as {@code Mono} and {@code Future}, make startup fail. Cancelling the caller's future does not end the call.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

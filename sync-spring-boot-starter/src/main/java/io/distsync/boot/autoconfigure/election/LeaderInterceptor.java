@@ -67,6 +67,9 @@ final class LeaderInterceptor implements MethodInterceptor {
                 if (result instanceof CompletionStage<?> stage) {
                     leaderships.detachCall(participation, ended);
                     remainder = remainder.runAfterBoth(stage.handle((value, failure) -> true), () -> {});
+                    if (method.method().returnsStage()) {
+                        return copyOf(stage);
+                    }
                 }
                 return result;
             } finally {
@@ -78,6 +81,14 @@ final class LeaderInterceptor implements MethodInterceptor {
         public void onArrival(IntConsumer callback) {
             participation.onElected().add(() -> callback.accept(0));
         }
+    }
+
+    /** A caller that cancels the method's own stage, or gives it a timeout, would permit a hand-over while the work continues. */
+    private static Object copyOf(CompletionStage<?> stage) {
+        CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
+        var unused = stage.handle(
+                (value, failure) -> failure == null ? copy.complete(value) : copy.completeExceptionally(failure));
+        return copy;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.

@@ -135,6 +135,20 @@ class LeaderOnlyTest {
     }
 
     @Test
+    void callerThatCancelsItsFutureDoesNotEndTheCall() {
+        nodes.run(one -> {
+            awaitLeader(one);
+            CompletableFuture<String> work = new CompletableFuture<>();
+
+            one.getBean(Importer.class).await(work).cancel(true);
+
+            assertThat(work.complete("done"))
+                    .as("the stage that a hand-over waits for is pending")
+                    .isTrue();
+        });
+    }
+
+    @Test
     void callsOnNonLeaderAreSkippedOrFail() {
         nodes.run(one -> {
             awaitLeader(one);
@@ -402,6 +416,11 @@ class LeaderOnlyTest {
         @LeaderOnly("importer")
         Optional<String> skipped() {
             return Optional.of("done");
+        }
+
+        @LeaderOnly("importer")
+        CompletableFuture<String> await(CompletableFuture<String> work) {
+            return work;
         }
 
         @LeaderOnly("importer")
