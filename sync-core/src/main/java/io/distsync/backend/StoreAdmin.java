@@ -135,4 +135,15 @@ public interface StoreAdmin {
     default Optional<StoreSnapshot> openSnapshot() {
         return Optional.empty();
     }
+
+    /**
+     * Opens a snapshot as {@link #openSnapshot} does, if the other operations refuse the server because it is read-only. Otherwise,
+     * and by default, the result is empty. The call writes nothing, and does not make the server count as reachable.
+     *
+     * @throws RejectedException if the snapshot would lack a commit of this server
+     * @since 0.4.0
+     */
+    default Optional<StaleSnapshot> openStaleSnapshot() {
+        return Optional.empty();
+    }
 }

@@ -67,13 +67,14 @@ final class BackupHistory {
                 known = result.head();
             } while (result instanceof CommitResult.TooOld);
         } catch (SyncException | IllegalArgumentException e) {
-            LogEvent.BACKUP_UNRECORDED
-                    .on(log)
-                    .log(
-                            "Backup {} is complete, but the history of the store may lack it: {}",
-                            backup.id(),
-                            e.getMessage());
+            logUnrecorded(backup, String.valueOf(e.getMessage()));
         }
+    }
+
+    static void logUnrecorded(BackupSummary backup, String reason) {
+        LogEvent.BACKUP_UNRECORDED
+                .on(log)
+                .log("Backup {} is complete, but the history of the store may lack it: {}", backup.id(), reason);
     }
 
     private static Payload encode(BackupSummary backup, BackupOrigin origin) {

@@ -2,6 +2,7 @@ package io.distsync.backup;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreSnapshot;
 import io.distsync.codec.Codec;
 import io.distsync.error.BackendUnavailableException;
@@ -20,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,14 +39,30 @@ final class BackupRun {
     private final Rules rules = Rules.load();
     private final LossCheck losses = new LossCheck();
     private final BackupWriter writer;
+    private final @Nullable StaleSnapshot stale;
 
-    BackupRun(StoreRequests store, Codec codec, BackupOrigin origin, ProgressReporter progress, OutputStream out)
+    /** @param stale the snapshot of a read-only server, which answers no other request. The caller closes it */
+    BackupRun(
+            StoreRequests store,
+            @Nullable StaleSnapshot stale,
+            Codec codec,
+            BackupOrigin origin,
+            ProgressReporter progress,
+            OutputStream out)
             throws IOException {
         this.store = store;
         this.codec = codec;
         this.progress = progress;
-        losses.sample(store);
-        requireNoUnfinishedRestore();
+        this.stale = stale;
+        if (stale == null) {
+            losses.sample(store);
+            requireNoUnfinishedRestore();
+        } else {
+            requireFinished(RestoreMarker.read(stale));
+            LossWatch.problemOf(store.backend(), stale).ifPresent(problem -> {
+                throw new RejectedException(problem);
+            });
+        }
         writer = new BackupWriter(
                 out,
                 Randomness.uuid(),
@@ -55,14 +73,7 @@ final class BackupRun {
 
     BackupSummary run() throws IOException {
         report();
-        Tally total =
-                repeat(attempt -> store.openSnapshot().map(this::copySnapshot).orElseGet(this::copyTopicByTopic));
-        requireNoUnfinishedRestore();
-        // These two cover the tokens of topics that the store has dropped.
-        total.includeEpoch(store.wallMillis());
-        total.includeEpoch(store.call(store.admin()::readEpochFloor));
-
-        losses.requireNone(store);
+        Tally total = stale == null ? copyLiveStore() : copyReadOnlyServer(stale);
         BackupSummary summary = writer.finish(total, store.time().epochMillis());
 
         if (summary.omittedExpiring() > 0) {
@@ -78,10 +89,32 @@ final class BackupRun {
         return summary;
     }
 
-    private void requireNoUnfinishedRestore() {
-        if (RestoreMarker.read(store).state() == RestoreState.UNFINISHED) {
+    private Tally copyLiveStore() {
+        Tally total =
+                repeat(attempt -> store.openSnapshot().map(this::copySnapshot).orElseGet(this::copyTopicByTopic));
+        requireNoUnfinishedRestore();
+        // These two cover the tokens of topics that the store has dropped.
+        total.includeEpoch(store.wallMillis());
+        total.includeEpoch(store.call(store.admin()::readEpochFloor));
+
+        losses.requireNone(store);
+        return total;
+    }
+
+    private Tally copyReadOnlyServer(StaleSnapshot snapshot) {
+        Tally total = copyTopicsIn(snapshot);
+        total.includeEpoch(Math.max(store.time().epochMillis(), snapshot.readEpochFloor()));
+        return total;
+    }
+
+    private static void requireFinished(RestoreMarker marker) {
+        if (marker.state() == RestoreState.UNFINISHED) {
             throw new RejectedException("the store has an unfinished restore, so a backup would be incomplete");
         }
+    }
+
+    private void requireNoUnfinishedRestore() {
+        requireFinished(RestoreMarker.read(store));
         store.call(() -> LossWatch.check(store.backend(), store.admin())).ifPresent(loss -> {
             throw new RejectedException(loss.problem());
         });
@@ -89,12 +122,16 @@ final class BackupRun {
 
     private Tally copySnapshot(StoreSnapshot snapshot) {
         try (snapshot) {
-            int maxPayloadBytes = store.backend().info().maxPayloadBytes();
-            return new SnapshotCopy(snapshot, store.time().epochMillis(), maxPayloadBytes, rules, writer, this::report)
-                    .run();
+            return copyTopicsIn(snapshot);
         } catch (BackendUnavailableException e) {
             throw new OvertakenException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Tally copyTopicsIn(StoreSnapshot snapshot) {
+        int maxPayloadBytes = store.backend().info().maxPayloadBytes();
+        return new SnapshotCopy(snapshot, store.time().epochMillis(), maxPayloadBytes, rules, writer, this::report)
+                .run();
     }
 
     private Tally copyTopicByTopic() {

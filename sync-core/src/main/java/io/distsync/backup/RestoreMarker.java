@@ -15,6 +15,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.concurrent.Randomness;
@@ -65,6 +66,10 @@ record RestoreMarker(
     static CompletionStage<RestoreMarker> read(StoreAdmin admin) {
         return admin.peek(TOPIC, Selection.keys(STATE, IMPORTER), StoreAccess.PAGE_BYTES)
                 .thenApply(RestoreMarker::of);
+    }
+
+    static RestoreMarker read(StoreSnapshot snapshot) {
+        return of(StoreAccess.readKeys(snapshot, TOPIC, Set.of(STATE, IMPORTER)));
     }
 
     private static RestoreMarker of(Page page) {

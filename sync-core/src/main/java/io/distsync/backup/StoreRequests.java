@@ -3,6 +3,7 @@ package io.distsync.backup;
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.SyncBackend;
@@ -85,6 +86,10 @@ final class StoreRequests implements AutoCloseable {
 
     Optional<StoreSnapshot> openSnapshot() {
         return retry(attempt -> admin.openSnapshot());
+    }
+
+    Optional<StaleSnapshot> openStaleSnapshot() {
+        return retry(attempt -> admin.openStaleSnapshot());
     }
 
     private <R> R retry(IntFunction<R> attempt) {

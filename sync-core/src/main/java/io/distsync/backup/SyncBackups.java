@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.distsync.Topic;
 import io.distsync.admin.ResourceKind;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.SyncBackend;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
@@ -65,6 +66,7 @@ public final class SyncBackups {
     private final Consumer<? super BackupProgress> listener;
     private final TimeSource time;
     private final @Nullable Scheduler scheduler;
+    private final boolean allowsReadOnly;
 
     private SyncBackups(
             SyncBackend backend,
@@ -73,7 +75,8 @@ public final class SyncBackups {
             Duration timeout,
             Consumer<? super BackupProgress> listener,
             TimeSource time,
-            @Nullable Scheduler scheduler) {
+            @Nullable Scheduler scheduler,
+            boolean allowsReadOnly) {
         this.backend = requireNonNull(backend, "backend");
         this.origin = requireNonNull(origin, "origin");
         this.codec = requireNonNull(codec, "codec");
@@ -81,6 +84,7 @@ public final class SyncBackups {
         this.listener = requireNonNull(listener, "listener");
         this.time = requireNonNull(time, "time");
         this.scheduler = scheduler;
+        this.allowsReadOnly = allowsReadOnly;
     }
 
     /**
@@ -95,7 +99,8 @@ public final class SyncBackups {
                 DEFAULT_TIMEOUT,
                 progress -> {},
                 TimeSource.system(),
-                null);
+                null,
+                false);
     }
 
     /**
@@ -105,7 +110,7 @@ public final class SyncBackups {
      * @since 0.3.0
      */
     public SyncBackups withOrigin(BackupOrigin value) {
-        return new SyncBackups(backend, value, codec, timeout, listener, time, scheduler);
+        return new SyncBackups(backend, value, codec, timeout, listener, time, scheduler, allowsReadOnly);
     }
 
     /**
@@ -122,7 +127,7 @@ public final class SyncBackups {
      * as bytes, and decodes only the checkpoints that it has to compare with concurrent changes.
      */
     public SyncBackups withCodec(Codec value) {
-        return new SyncBackups(backend, origin, value, timeout, listener, time, scheduler);
+        return new SyncBackups(backend, origin, value, timeout, listener, time, scheduler, allowsReadOnly);
     }
 
     /**
@@ -135,7 +140,7 @@ public final class SyncBackups {
         if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("the timeout must be from 1 ms to 1 day, but is " + Text.of(value));
         }
-        return new SyncBackups(backend, origin, codec, value, listener, time, scheduler);
+        return new SyncBackups(backend, origin, codec, value, listener, time, scheduler, allowsReadOnly);
     }
 
     /**
@@ -143,12 +148,24 @@ public final class SyncBackups {
      * on the caller's thread. An exception from the listener ends the operation.
      */
     public SyncBackups withProgress(Consumer<? super BackupProgress> value) {
-        return new SyncBackups(backend, origin, codec, timeout, value, time, scheduler);
+        return new SyncBackups(backend, origin, codec, timeout, value, time, scheduler, allowsReadOnly);
     }
 
     /** Returns a copy that uses this clock and waits through this scheduler, which the caller closes. */
     public SyncBackups withTime(TimeSource clock, Scheduler timer) {
-        return new SyncBackups(backend, origin, codec, timeout, listener, clock, requireNonNull(timer, "timer"));
+        return new SyncBackups(
+                backend, origin, codec, timeout, listener, clock, requireNonNull(timer, "timer"), allowsReadOnly);
+    }
+
+    /**
+     * Returns a copy whose backups also read a PostgreSQL server that has turned read-only. The caller vouches that no other server has
+     * taken over, because a former primary lacks the later commits. Such a backup does not enter the {@link #history()}. It fails with
+     * {@link RejectedException} while committed events are still staged.
+     *
+     * @since 0.4.0
+     */
+    public SyncBackups allowingReadOnly() {
+        return new SyncBackups(backend, origin, codec, timeout, listener, time, scheduler, true);
     }
 
     /**
@@ -162,9 +179,13 @@ public final class SyncBackups {
         return record(write(requireNonNull(out, "out")));
     }
 
-    private BackupSummary write(OutputStream out) throws IOException {
-        try (StoreRequests store = connect()) {
-            return new BackupRun(store, codec, origin, new ProgressReporter(listener, time), out).run();
+    private record Written(BackupSummary summary, boolean fromReadOnlyServer) {}
+
+    private Written write(OutputStream out) throws IOException {
+        try (StoreRequests store = connect();
+                StaleSnapshot stale = allowsReadOnly ? store.openStaleSnapshot().orElse(null) : null) {
+            BackupRun run = new BackupRun(store, stale, codec, origin, new ProgressReporter(listener, time), out);
+            return new Written(run.run(), stale != null);
         } catch (UncheckedIOException e) {
             throw requireNonNull(e.getCause());
         }
@@ -194,20 +215,21 @@ public final class SyncBackups {
         }
         Path partial = Files.createTempFile(directory, ".backup-", ".partial"); // has the permissions rw-------
         try {
-            BackupSummary summary;
+            Written written;
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                summary = write(Channels.newOutputStream(channel));
+                written = write(Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(partial, target); // a rename; unlike ATOMIC_MOVE, it refuses a file that has appeared meanwhile
             forceDirectory(directory);
-            return record(summary);
+            return record(written);
         } finally {
             Files.deleteIfExists(partial);
         }
     }
 
-    private BackupSummary record(BackupSummary summary) {
+    private BackupSummary record(Written written) {
+        BackupSummary summary = written.summary();
         LogEvent.BACKUP_WRITTEN
                 .on(log)
                 .log(
@@ -217,6 +239,10 @@ public final class SyncBackups {
                         summary.entries(),
                         summary.fileBytes(),
                         summary.omittedLeases());
+        if (written.fromReadOnlyServer()) {
+            BackupHistory.logUnrecorded(summary, "the server is read-only");
+            return summary;
+        }
         try (StoreRequests store = connect()) {
             BackupHistory.add(store, summary, origin);
         }

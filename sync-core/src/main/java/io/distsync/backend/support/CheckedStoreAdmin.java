@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
@@ -108,10 +109,20 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
 
     @Override
     public Optional<StoreSnapshot> openSnapshot() {
+        requireOpen();
+        return admin.openSnapshot();
+    }
+
+    @Override
+    public Optional<StaleSnapshot> openStaleSnapshot() {
+        requireOpen();
+        return admin.openStaleSnapshot();
+    }
+
+    private void requireOpen() {
         if (backend.isClosed()) {
             throw new ServiceClosedException("the backend is closed");
         }
-        return admin.openSnapshot();
     }
 
     private static void checkLimit(int limit) {

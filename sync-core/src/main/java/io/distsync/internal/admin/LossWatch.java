@@ -3,6 +3,7 @@ package io.distsync.internal.admin;
 import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.backend.Page;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.DeadlineExceededException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,6 +77,18 @@ public final class LossWatch implements AutoCloseable {
         return watch == null
                 ? Loss.read(admin).thenApply(page -> Loss.in(page).filter(Loss::isOpen))
                 : CompletableFuture.supplyAsync(watch::checkForBackup, Runnable::run);
+    }
+
+    /** Describes the loss that a read-only server has recorded, or that this node can see. Records nothing. */
+    public static Optional<String> problemOf(SyncBackend backend, StaleSnapshot snapshot) {
+        Optional<LossWatch> watch = Optional.ofNullable(RUNNING.get(backend.unwrap()));
+        return Loss.in(StoreAccess.readKeys(snapshot, Loss.TOPIC, Set.of(Loss.KEY)))
+                .filter(Loss::isOpen)
+                .or(() -> watch.flatMap(LossWatch::current))
+                .map(Loss::problem)
+                .or(() -> watch.map(own -> own.witness)
+                        .flatMap(known -> known.missingFrom(Witness.readAll(snapshot)))
+                        .map(evidence -> "the read-only server lacks data that this node has seen: " + evidence));
     }
 
     private Optional<Loss> checkForBackup() {

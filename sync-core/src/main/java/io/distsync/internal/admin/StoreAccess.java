@@ -4,12 +4,14 @@ import io.distsync.SyncService;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -176,6 +178,20 @@ public final class StoreAccess {
             throw unanswered.apply("the wait for the store was interrupted");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        }
+    }
+
+    /** Reads some keys of a small topic. A snapshot cannot select keys, so this scans the topic. */
+    public static Page readKeys(StoreSnapshot snapshot, String topic, Set<String> keys) {
+        List<Entry> found = new ArrayList<>();
+        String after = null;
+        while (true) {
+            Page page = snapshot.entries(topic, after, PAGE_BYTES).page();
+            page.entries().stream().filter(entry -> keys.contains(entry.key())).forEach(found::add);
+            if (!page.more()) {
+                return new Page(page.head(), found, false);
+            }
+            after = page.entries().get(page.entries().size() - 1).key();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.distsync.internal.admin;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.FenceListing;
+import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
@@ -9,6 +10,8 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fence that nodes raise while they use the store. A store that has lost nothing never lowers a fence, and raising one creates no
@@ -24,10 +27,18 @@ record Witness(String name, long count) {
 
     /** Reads all witnesses. There are several only if nodes have created them at the same time. */
     static List<Witness> readAll(StoreAccess store) {
+        return readPages(cursor -> store.await(store.admin().listFences(Loss.TOPIC, cursor, Limits.MAX_PAGE)));
+    }
+
+    static List<Witness> readAll(StoreSnapshot snapshot) {
+        return readPages(cursor -> snapshot.listFences(Loss.TOPIC, cursor, Limits.MAX_PAGE));
+    }
+
+    private static List<Witness> readPages(Function<@Nullable String, FenceListing> pages) {
         List<Witness> all = new ArrayList<>();
         String cursor = null;
         do {
-            FenceListing page = store.await(store.admin().listFences(Loss.TOPIC, cursor, Limits.MAX_PAGE));
+            FenceListing page = pages.apply(cursor);
             page.tokens().forEach((name, token) -> all.add(new Witness(name, token.revision())));
             cursor = page.next();
         } while (cursor != null);

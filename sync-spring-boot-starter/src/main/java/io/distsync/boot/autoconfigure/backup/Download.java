@@ -35,11 +35,18 @@ final class Download {
     private final SyncBackupEndpoint endpoint;
     private final String actor;
     private final String reason;
+    private final boolean allowReadOnly;
 
-    Download(SyncBackupEndpoint endpoint, SecurityContext security, @Nullable String actor, @Nullable String reason) {
+    Download(
+            SyncBackupEndpoint endpoint,
+            SecurityContext security,
+            @Nullable String actor,
+            @Nullable String reason,
+            @Nullable Boolean allowReadOnly) {
         this.endpoint = endpoint;
         this.actor = OperatorName.of(security.getPrincipal(), actor);
         this.reason = Objects.requireNonNullElse(reason, "");
+        this.allowReadOnly = Boolean.TRUE.equals(allowReadOnly);
     }
 
     /**
@@ -51,7 +58,7 @@ final class Download {
         String name = "distsync-" + TIME.format(endpoint.now()) + ".backup";
         FileBody file = new FileBody(body, head, name);
         try {
-            endpoint.backUp(new BufferedOutputStream(file, BUFFER_BYTES), actor, reason);
+            endpoint.backUp(new BufferedOutputStream(file, BUFFER_BYTES), actor, reason, allowReadOnly);
         } catch (SyncBackupEndpoint.ClientGoneException e) {
             throw (IOException) requireNonNull(e.getCause());
         } catch (SyncException | IllegalArgumentException e) {

@@ -37,12 +37,17 @@ final class ReactiveDownloads {
     /** Never completes if a {@link Sender} takes the request, because Actuator would then commit the response. */
     @WriteOperation
     Mono<WebEndpointResponse<Object>> download(
-            SecurityContext security, @Nullable String actor, @Nullable String reason) {
+            SecurityContext security,
+            @Nullable String actor,
+            @Nullable String reason,
+            @Nullable Boolean allowReadOnly) {
         return Mono.deferContextual(context -> {
             if (!context.hasKey(Handover.class)) {
                 return Mono.just(new WebEndpointResponse<>(HttpStatus.NOT_IMPLEMENTED.value()));
             }
-            context.get(Handover.class).accepted().complete(new Download(endpoint, security, actor, reason));
+            context.get(Handover.class)
+                    .accepted()
+                    .complete(new Download(endpoint, security, actor, reason, allowReadOnly));
             return Mono.never();
         });
     }

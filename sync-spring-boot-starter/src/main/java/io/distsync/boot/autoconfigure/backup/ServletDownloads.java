@@ -34,10 +34,16 @@ final class ServletDownloads {
 
     /** Returns a status that remains only if no {@link Sender} replaces it. */
     @WriteOperation
-    WebEndpointResponse<Object> download(SecurityContext security, @Nullable String actor, @Nullable String reason) {
+    WebEndpointResponse<Object> download(
+            SecurityContext security,
+            @Nullable String actor,
+            @Nullable String reason,
+            @Nullable Boolean allowReadOnly) {
         RequestContextHolder.currentRequestAttributes()
                 .setAttribute(
-                        ACCEPTED, new Download(endpoint, security, actor, reason), RequestAttributes.SCOPE_REQUEST);
+                        ACCEPTED,
+                        new Download(endpoint, security, actor, reason, allowReadOnly),
+                        RequestAttributes.SCOPE_REQUEST);
         return new WebEndpointResponse<>(HttpServletResponse.SC_NOT_IMPLEMENTED);
     }
 

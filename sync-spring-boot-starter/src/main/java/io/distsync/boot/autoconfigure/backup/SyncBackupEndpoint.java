@@ -34,6 +34,8 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 final class SyncBackupEndpoint {
 
     private static final Action ACTION = new Action("backups", "store", "create", "", "", Map.of());
+    private static final Action READ_ONLY_ACTION =
+            new Action("backups", "store", "create-allowing-read-only", "", "", Map.of());
 
     private static final long HISTORY_TIMEOUT_SECONDS = 2;
 
@@ -113,7 +115,7 @@ final class SyncBackupEndpoint {
      * @throws RejectedException if another one is running
      * @throws ClientGoneException if the stream fails
      */
-    void backUp(OutputStream out, String actor, String reason) {
+    void backUp(OutputStream out, String actor, String reason, boolean allowReadOnly) {
         Status idle = own();
         Backup started = new Backup(time.instant(), actor, 0, 0, null, null, null);
         if (idle.running() != null || !status.compareAndSet(idle, new Status(started, idle.last()))) {
@@ -121,7 +123,8 @@ final class SyncBackupEndpoint {
         }
         Throwable failure = null;
         try {
-            admin.audit(ACTION, actor, reason, () -> write(out));
+            SyncBackups source = allowReadOnly ? backups.allowingReadOnly() : backups;
+            admin.audit(allowReadOnly ? READ_ONLY_ACTION : ACTION, actor, reason, () -> write(source, out));
         } catch (RuntimeException | Error e) {
             failure = e;
             throw e;
@@ -131,9 +134,9 @@ final class SyncBackupEndpoint {
         }
     }
 
-    private void write(OutputStream out) {
+    private void write(SyncBackups source, OutputStream out) {
         try {
-            BackupSummary summary = backups.withProgress(progress -> report(progress.topics(), progress.bytes()))
+            BackupSummary summary = source.withProgress(progress -> report(progress.topics(), progress.bytes()))
                     .backUp(out);
             report(summary.topics(), summary.fileBytes());
         } catch (IOException e) {

@@ -182,6 +182,15 @@ class BackupEndpointTest {
                 .containsEntry("outcome", "applied");
     }
 
+    @Test
+    void consentToAReadOnlyServerIsAudited() throws Exception {
+        start(OPEN);
+
+        assertThat(post("{\"allowReadOnly\": true}", BodyHandlers.discarding()).statusCode())
+                .isEqualTo(200);
+        assertThat(audit().details()).containsEntry("action", "create-allowing-read-only");
+    }
+
     private io.distsync.admin.Resource audit() {
         return context.getBean(SyncAdmin.class)
                 .list("audit", ResourceQuery.defaults())
