@@ -1,6 +1,5 @@
 package io.distsync.admin;
 
-import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
@@ -12,7 +11,10 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.internal.admin.CounterGuard;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.admin.StoredValues;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -29,6 +31,8 @@ record TopicEditor(StoreAccess store, Action action) {
 
     private static final String VERSION = "version";
     private static final String ABSENT = Version.ABSENT.toString();
+    private static final String ANY = "any";
+    private static final int FORCED_ATTEMPTS = 100;
 
     /** The time for which the store keeps the head of a removed topic, as after {@code removeTopic} (ADR 0046). */
     private static final Duration IDLE = Duration.ofMinutes(10);
@@ -46,15 +50,25 @@ record TopicEditor(StoreAccess store, Action action) {
         return writing("set", "", ABSENT, rules);
     }
 
-    /** @param latest the newest change of a key that has an earlier value in the log */
-    static Resource.Offer reversal(Change latest) {
+    /** @param present the version of a key that has an earlier value in the log */
+    static Resource.Offer reversal(String key, Version present) {
         return new Resource.Offer(
                 "revert",
-                latest.key(),
-                latest.isTombstone() ? ABSENT : latest.version().toString(),
+                key,
+                present.toString(),
                 List.of(VERSION),
                 "The listeners of all nodes receive the earlier value as a new change. A counter that goes back repeats its numbers."
-                        + (latest.isTombstone() ? " The entry returns without a time to live." : ""));
+                        + (present.isAbsent() ? " The entry returns without a time to live." : ""));
+    }
+
+    static Resource.Offer forcedReversal(String key) {
+        return new Resource.Offer(
+                "force-revert",
+                key,
+                ANY,
+                List.of(VERSION),
+                "The earlier value replaces whatever is there, including updates that you have not seen."
+                        + " A counter is never lowered, but numbers inside a value go back with it.");
     }
 
     private static Resource.Offer writing(String verb, String key, String expected, ValueRules rules) {
@@ -87,7 +101,7 @@ record TopicEditor(StoreAccess store, Action action) {
     static List<String> argumentsOf(String verb) {
         return switch (verb) {
             case "edit", "create", "set" -> List.of(VALUE);
-            case "revert" -> List.of(VERSION);
+            case "revert", "force-revert" -> List.of(VERSION);
             case "remove" -> List.of(CONFIRM);
             default -> List.of();
         };
@@ -119,16 +133,7 @@ record TopicEditor(StoreAccess store, Action action) {
 
     /** Writes the bytes of an earlier change again. */
     void revert(ValueRules rules) {
-        String version = action.argument(VERSION);
-        byte[] bytes = LatestChanges.find(store, action.id(), action.target(), version)
-                .map(change -> StoredValues.bytesOf(change.payload()))
-                .orElseThrow(() -> new StaleActionException(
-                        action,
-                        "a search of the latest " + LatestChanges.SEARCHED + " changes finds no value of "
-                                + nameOf(action.target()) + " with the version '" + Text.quote(version) + "'"));
-        rules.problemOf(bytes).ifPresent(problem -> {
-            throw new IllegalArgumentException("this node cannot decode the earlier value: " + problem);
-        });
+        byte[] bytes = loggedValue(rules);
         if (action.expected().equals(ABSENT)) {
             insert(bytes, rules);
         } else {
@@ -137,14 +142,56 @@ record TopicEditor(StoreAccess store, Action action) {
         }
     }
 
-    private void insert(byte[] bytes, ValueRules rules) {
+    /** Writes the bytes of an earlier change over any version. */
+    void forceRevert(ValueRules rules) {
+        if (!action.expected().equals(ANY)) {
+            throw new IllegalArgumentException("'force-revert' checks no version, so it must expect '" + ANY + "'");
+        }
         String key = Limits.checkKey(action.target());
+        Payload earlier = Payload.ofBytes(loggedValue(rules));
+        TopicOptions options = optionsOfWrite(rules);
+        store.requireRoom(action.id());
+        for (int attempt = 0; attempt < FORCED_ATTEMPTS; attempt++) {
+            Page page = store.peek(action.id(), Selection.keys(key));
+            Entry stored = page.entries().stream().findAny().orElse(null);
+            if (stored != null && CounterGuard.wouldLoseCount(stored, earlier)) {
+                throw new RejectedException(nameOf(key)
+                        + " may be a counter, and the earlier value would lower it; only revert and edit can do that");
+            }
+            List<Check> checks = List.of(CounterGuard.forcedCheck(key, stored, earlier));
+            if (store.commit(
+                    action.id(), page.head(), options, checks, List.of(Mutation.put(key, earlier, LeaseRule.keep())))) {
+                return;
+            }
+        }
+        throw new StaleActionException(action, "other writers keep changing " + nameOf(key));
+    }
+
+    private byte[] loggedValue(ValueRules rules) {
+        Version version = Version.of(action.argument(VERSION));
+        byte[] bytes = new LogReader(store, action.id(), details())
+                .find(action.target(), version)
+                .map(change -> StoredValues.bytesOf(change.payload()))
+                .orElseThrow(() -> new StaleActionException(
+                        action, "the log has no value of " + nameOf(action.target()) + " with the version " + version));
+        rules.problemOf(bytes).ifPresent(problem -> {
+            throw new IllegalArgumentException("this node cannot decode the earlier value: " + problem);
+        });
+        return bytes;
+    }
+
+    private TopicOptions optionsOfWrite(ValueRules rules) {
         Optional<TopicDetails> stored = rules.type() == null ? Optional.of(details()) : store.describe(action.id());
         TopicOptions options = stored.map(TopicDetails::options).orElse(rules.options());
-        if (stored.isPresent() && stored.get().entries() == 0) {
-            // With the idle time of a removal, the store would drop the new entry.
-            options = options.withIdleMillis(rules.options().idleMillis());
-        }
+        // With the idle time of a removal, the store would drop the new entry.
+        return stored.isPresent() && stored.get().entries() == 0
+                ? options.withIdleMillis(rules.options().idleMillis())
+                : options;
+    }
+
+    private void insert(byte[] bytes, ValueRules rules) {
+        String key = Limits.checkKey(action.target());
+        TopicOptions options = optionsOfWrite(rules);
         store.requireRoom(action.id());
         Version head = store.peek(action.id(), Selection.none()).head();
         if (!store.commit(

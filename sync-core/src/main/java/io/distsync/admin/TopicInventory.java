@@ -13,26 +13,28 @@ import io.distsync.backend.TopicListing;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.EntrySearch;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.admin.StoredValues;
 import io.distsync.internal.text.TopicName;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kind {@code topics}: the size, the entries and the latest changes of every topic in the store.
+ * The kind {@code topics}: the size, the entries and the logged changes of every topic in the store.
  *
- * <p>An entry offers {@code edit}, {@code delete} and {@code revert}. A topic offers {@code create} and {@code remove}, and
+ * <p>An entry offers {@code edit}, {@code delete}, {@code revert} and {@code force-revert}. A topic offers {@code create} and {@code remove}, and
  * {@code set} while it is empty. The topics of recipes and of the library
  * show no values and offer no actions. Only the recipe knows which of its values are secret, and which changes keep its topics
  * consistent. This node cannot tell whether another node uses such a topic.
@@ -150,8 +152,11 @@ public final class TopicInventory implements ResourceKind {
 
     @Override
     public Optional<Resource> find(String id, ResourceQuery query) {
+        String cursor = query.cursor();
         return store.describe(Limits.checkTopic(id))
-                .map(details -> describe(id, details, query))
+                .map(details -> cursor != null && LogReader.isCursor(cursor)
+                        ? describeOlder(id, details, cursor, query)
+                        : describe(id, details, query))
                 .or(() -> unwritten(id).map(resource -> {
                     offerCreation(0, rulesOf(id), query, resource);
                     return resource.detail("items", List.of()).build();
@@ -163,30 +168,56 @@ public final class TopicInventory implements ResourceKind {
                 new EntrySearch(store, "", query.filter(), query.limit()).inTopic(topic, query.cursor());
         List<Entry> entries = page.hits().stream().map(EntrySearch.Hit::entry).toList();
         boolean isOwned = ownerOf(topic).isPresent();
-        boolean showValues = query.showValues() && !isOwned;
-        Optional<List<Change>> changes =
-                LatestChanges.of(store, topic, isOwned || query.cursor() != null ? "" : query.filter());
+        Optional<LogReader.LogPage> log =
+                new LogReader(store, topic, details).latest(isOwned || query.cursor() != null ? "" : query.filter());
+        Resource.Builder resource =
+                contents(topic, details, entries, log, query).detail("next", page.next());
+        if (!isOwned) {
+            ValueRules rules = rulesOf(topic);
+            inspect(entries, rules, resource);
+            log.ifPresent(latest -> offerReversals(latest.changes(), newestVersions(latest.changes()), resource));
+            offerCreation(details.entries(), rules, query, resource);
+            resource.offer(TopicEditor.removal(details));
+        }
+        return resource.build();
+    }
+
+    /** The items are the present entries of the changed keys, so the operator sees what a reversal replaces. */
+    private Resource describeOlder(String topic, TopicDetails details, String cursor, ResourceQuery query) {
+        boolean isOwned = ownerOf(topic).isPresent();
+        LogReader.LogPage log =
+                new LogReader(store, topic, details).older(cursor, isOwned ? "" : query.filter(), query.limit());
+        Collection<Entry> entries = store.peekAll(
+                        topic, log.changes().stream().map(Change::key).toList())
+                .values();
+        Resource.Builder resource = contents(topic, details, entries, Optional.of(log), query);
+        if (!isOwned) {
+            offerReversals(
+                    log.changes(), entries.stream().collect(Collectors.toMap(Entry::key, Entry::version)), resource);
+        }
+        return resource.build();
+    }
+
+    private Resource.Builder contents(
+            String topic,
+            TopicDetails details,
+            Collection<Entry> entries,
+            Optional<LogReader.LogPage> log,
+            ResourceQuery query) {
+        boolean showValues = query.showValues() && ownerOf(topic).isEmpty();
         Resource.Builder resource = summary(topic, details)
                 .detail(
                         "items",
                         entries.stream()
                                 .map(entry -> StoredValues.describe(entry, showValues))
-                                .toList())
-                .detail("next", page.next())
-                .detail(
+                                .toList());
+        log.ifPresent(page -> resource.detail(
                         "changes",
-                        changes.map(all -> all.stream()
-                                        .map(change -> StoredValues.describe(change, showValues))
-                                        .toList())
-                                .orElse(null));
-        if (!isOwned) {
-            ValueRules rules = rulesOf(topic);
-            inspect(entries, rules, resource);
-            offerReversals(changes.orElse(List.of()), resource);
-            offerCreation(details.entries(), rules, query, resource);
-            resource.offer(TopicEditor.removal(details));
-        }
-        return resource.build();
+                        page.changes().stream()
+                                .map(change -> StoredValues.describe(change, showValues))
+                                .toList())
+                .detail("olderChanges", page.older()));
+        return resource;
     }
 
     private static void inspect(List<Entry> entries, ValueRules rules, Resource.Builder resource) {
@@ -204,16 +235,22 @@ public final class TopicInventory implements ResourceKind {
         }
     }
 
-    /** Offers to revert each key that has a value below its newest change. */
-    private static void offerReversals(List<Change> newestFirst, Resource.Builder resource) {
-        Map<String, Change> newest = new HashMap<>();
-        Set<String> offered = new HashSet<>();
-        for (Change change : newestFirst) {
-            Change latest = newest.putIfAbsent(change.key(), change);
-            if (latest != null && StoredValues.bytesOf(change.payload()) != null && offered.add(change.key())) {
-                resource.offer(TopicEditor.reversal(latest));
-            }
-        }
+    private static Map<String, Version> newestVersions(List<Change> newestFirst) {
+        Map<String, Version> newest = new HashMap<>();
+        newestFirst.forEach(
+                change -> newest.putIfAbsent(change.key(), change.isTombstone() ? Version.ABSENT : change.version()));
+        return newest;
+    }
+
+    /** Offers to revert each key that has a logged value besides its present one. */
+    private static void offerReversals(List<Change> changes, Map<String, Version> present, Resource.Builder resource) {
+        changes.stream()
+                .filter(change -> !change.version().equals(present.get(change.key())))
+                .filter(change -> StoredValues.bytesOf(change.payload()) != null)
+                .map(Change::key)
+                .distinct()
+                .forEach(key -> resource.offer(TopicEditor.reversal(key, present.getOrDefault(key, Version.ABSENT)))
+                        .offer(TopicEditor.forcedReversal(key)));
     }
 
     /** A definition does not say whether its topic is a state or a map, so an empty topic offers both. */
@@ -245,6 +282,7 @@ public final class TopicInventory implements ResourceKind {
             case "edit" -> editor.edit(rulesOf(topic));
             case "create", "set" -> editor.create(rulesOf(topic));
             case "revert" -> editor.revert(rulesOf(topic));
+            case "force-revert" -> editor.forceRevert(rulesOf(topic));
             case "delete" -> editor.delete();
             case "remove" -> editor.remove();
             default -> throw action.unknown();

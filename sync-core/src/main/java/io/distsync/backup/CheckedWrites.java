@@ -14,6 +14,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.admin.StoreAccess;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
@@ -24,13 +25,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes saved entries into existing topics. Each commit checks the versions that it has read, and none can lower a fence. Not thread-safe. */
+/** Writes saved entries into existing topics. Unless it is forced, a commit checks the versions that it has read. None can lower a fence. Not thread-safe. */
 final class CheckedWrites {
 
     private static final int ATTEMPTS = 100;
+
+    /** In a busy map, some entry of a large batch changes during every attempt. */
+    private static final int ATTEMPTS_BEFORE_SPLIT = 3;
 
     private final StoreRequests store;
     private final Runnable beforeCommit;
@@ -41,6 +47,10 @@ final class CheckedWrites {
 
         String key() {
             return saved.entry().key();
+        }
+
+        Check unchanged() {
+            return Check.versionIs(key(), stored == null ? Version.ABSENT : stored.version());
         }
     }
 
@@ -73,17 +83,24 @@ final class CheckedWrites {
 
     /** Writes the differences that the rule selects. After a conflict, the rule decides again. */
     void put(SavedTopics.Saved saved, List<Item.Put> batch, Predicate<Difference> rule) {
+        put(saved, batch, rule, Difference::unchanged);
+    }
+
+    void put(
+            SavedTopics.Saved saved,
+            List<Item.Put> batch,
+            Predicate<Difference> rule,
+            Function<Difference, Check> condition) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Target target = target(saved.topic(), saved.options());
             List<Difference> selected =
                     compare(saved.topic(), batch).stream().filter(rule).toList();
-            List<Check> checks = selected.stream()
-                    .map(each -> Check.versionIs(
-                            each.key(),
-                            each.stored() == null
-                                    ? Version.ABSENT
-                                    : each.stored().version()))
-                    .toList();
+            if (attempt >= ATTEMPTS_BEFORE_SPLIT && selected.size() > 1) {
+                put(saved, batch.subList(0, batch.size() / 2), rule, condition);
+                put(saved, batch.subList(batch.size() / 2, batch.size()), rule, condition);
+                return;
+            }
+            List<Check> checks = selected.stream().map(condition).toList();
             if (selected.isEmpty()
                     || commit(
                                     target,
@@ -171,7 +188,17 @@ final class CheckedWrites {
                 new Commit(target.topic(), request, known, checks, mutations, Selection.none(), target.options());
         boolean before = mayHaveWritten;
         mayHaveWritten = true;
-        CommitResult result = store.call(() -> store.backend().commit(commit));
+        AtomicInteger sent = new AtomicInteger();
+        CommitResult result = store.call(() -> {
+            sent.incrementAndGet();
+            return store.backend().commit(commit);
+        });
+        if (result instanceof CommitResult.TooOld
+                && sent.get() > 1
+                && checks.stream().anyMatch(Check.Exists.class::isInstance)) {
+            // Without a check of the version, a repetition would also discard the updates after the first attempt.
+            throw new OutcomeUnknownException("the reply to a forced write was lost");
+        }
         mayHaveWritten = before || !(result instanceof CommitResult.Conflict);
         return result;
     }

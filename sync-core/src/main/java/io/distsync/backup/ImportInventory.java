@@ -14,6 +14,8 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicDetails;
 import io.distsync.codec.Codec;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.admin.StoredValues;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.version.Version;
@@ -29,6 +31,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,13 +40,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The kind {@code imports}: the backup files in a directory of this node, with their states, maps and counters. Thread-safe. */
+/**
+ * The kind {@code imports}: the backup files in a directory of this node, with their states, maps and counters. The id {@code file}
+ * lists the topics of a file, and {@code file/topic} shows the entries of one. Thread-safe.
+ */
 final class ImportInventory implements ResourceKind {
 
     private static final String APPLICATION = "application";
 
     /** The id of the backup, and the epoch and revision of the topic. */
     private static final Pattern EXPECTED = Pattern.compile("([0-9a-f-]{36})/(\\d{1,18})-(\\d{1,18})");
+
+    private static final int MAX_KEPT_PAGES = 16;
+
+    private record Address(String file, @Nullable String topic) {
+
+        static Address of(String id) {
+            String[] parts = id.split("/", 2);
+            return new Address(parts[0], parts.length == 1 ? null : parts[1]);
+        }
+    }
+
+    private record PageKey(Stamp file, String topic, ResourceQuery query) {}
 
     private record Stamp(Path path, long bytes, FileTime modified) {}
 
@@ -58,6 +76,8 @@ final class ImportInventory implements ResourceKind {
 
     /** The console asks for the same file every few seconds. */
     private volatile @Nullable Index latest;
+
+    private final Map<PageKey, SavedPage> pages = new ConcurrentHashMap<>();
 
     ImportInventory(
             Path directory,
@@ -121,10 +141,13 @@ final class ImportInventory implements ResourceKind {
 
     @Override
     public Optional<Resource> find(String id, ResourceQuery query) {
-        return index(id).map(index -> describe(id, index, query));
+        String topic = Address.of(id).topic();
+        return index(id)
+                .filter(index -> topic == null || index.topics().containsKey(topic))
+                .map(index -> describe(id, index, topic, query));
     }
 
-    private Resource describe(String id, Index index, ResourceQuery query) {
+    private Resource describe(String id, Index index, @Nullable String only, ResourceQuery query) {
         BackupSummary backup = index.manifest().summary();
         Resource.Builder resource = summary(id, index.stamp())
                 .detail("started", backup.started().toString())
@@ -135,7 +158,7 @@ final class ImportInventory implements ResourceKind {
             source += ", but this is " + origin;
             resource.problem(source + ".");
         }
-        List<String> page = page(index.topics(), query);
+        List<String> page = only == null ? page(index.topics(), query) : List.of(only);
         List<Map<String, Object>> rows = new ArrayList<>();
         try (StoreRequests store = connect.get()) {
             for (String topic : page) {
@@ -152,12 +175,49 @@ final class ImportInventory implements ResourceKind {
                             rule.verb(), topic, expected, argumentsOf(index), rule.warning() + " " + source + "."));
                 }
             }
+            if (only == null) {
+                return resource.detail("topics", rows)
+                        .detail("next", next(page, query))
+                        .build();
+            }
+            // The entries are read after the head, so 'overwrite' replaces no newer value than the shown one.
+            SavedPage saved = savedPage(index, only, query);
+            rows.get(0).forEach(resource::detail);
+            return resource.detail("items", compare(store, only, saved, query))
+                    .detail("next", saved.next())
+                    .build();
         }
-        return resource.detail("topics", rows).detail("next", next(page, query)).build();
+    }
+
+    private SavedPage savedPage(Index index, String topic, ResourceQuery query) {
+        if (pages.size() > MAX_KEPT_PAGES) {
+            pages.clear();
+        }
+        PageKey key = new PageKey(index.stamp(), topic, query);
+        SavedPage page = pages.get(key);
+        if (page == null) {
+            try (BackupFile file = BackupFile.open(index.stamp().path())) {
+                page = new SavedPage(file, index.manifest(), topic, query);
+            } catch (IOException | InvalidBackupException e) {
+                throw unreadable(index.stamp().path(), e);
+            }
+            pages.put(key, page);
+        }
+        return page;
+    }
+
+    private static List<Map<String, Object>> compare(
+            StoreRequests store, String topic, SavedPage page, ResourceQuery query) {
+        List<Entry> saved = page.entriesAt(store.time().epochMillis());
+        Map<String, Entry> stored = new StoreAccess(store.backend(), store.replyTimeout())
+                .peekAll(topic, saved.stream().map(Entry::key).toList());
+        return saved.stream()
+                .map(entry -> StoredValues.compare(entry, stored.get(entry.key()), query.showValues()))
+                .toList();
     }
 
     private Optional<Index> index(String id) {
-        return Optional.ofNullable(files().get(id)).map(stamp -> {
+        return Optional.ofNullable(files().get(Address.of(id).file())).map(stamp -> {
             Index known = latest;
             Index index = known != null && known.stamp().equals(stamp) ? known : read(stamp);
             latest = index;
@@ -212,6 +272,10 @@ final class ImportInventory implements ResourceKind {
                             + "; to accept it, name that application in the argument 'application'");
         }
         String topic = action.target();
+        String shown = Address.of(action.id()).topic();
+        if (shown != null && !shown.equals(topic)) {
+            throw new IllegalArgumentException("the target must be the topic of the id, '" + Text.quote(shown) + "'");
+        }
         if (!index.topics().containsKey(topic)) {
             throw new IllegalArgumentException("the backup has no state, map or counter named '" + Text.quote(topic)
                     + "'; only a restore brings back the topics of other recipes");
@@ -221,7 +285,8 @@ final class ImportInventory implements ResourceKind {
                 StoreRequests store = connect.get()) {
             new ImportRun(
                             store,
-                            difference -> rule.selects(difference, seen),
+                            rule,
+                            seen,
                             definitions.apply(topic).map(this::typeCheck).orElse(entry -> {}))
                     .run(file, index.manifest(), topic);
         } catch (IOException | InvalidBackupException e) {

@@ -1,14 +1,13 @@
 package io.distsync.backup;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
+import io.distsync.backend.Payload;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.admin.CounterGuard;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
-import java.math.BigInteger;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** Decides which saved entries an import writes. Any whole number may be a counter, so no rule lowers one. */
 enum ImportRule {
@@ -17,9 +16,9 @@ enum ImportRule {
     RAISE_COUNTERS(
             "Entries that the topic lacks return, and whole numbers below their saved value rise to it. Other entries stay as they are."),
     OVERWRITE(
-            "Every entry of the backup returns to its saved value, and its present value is lost. Entries that the backup lacks stay.");
-
-    private static final Pattern INTEGER = Pattern.compile("-?\\d{1,100}");
+            "Every entry of the backup returns to its saved value, and its present value is lost. Entries that the backup lacks stay."),
+    FORCE_OVERWRITE("The saved values replace whatever is there, including updates that you have not seen."
+            + " A counter is never lowered, but numbers inside a value go back with it.");
 
     private final String warning;
 
@@ -46,28 +45,31 @@ enum ImportRule {
         if (stored == null) {
             return true;
         }
-        int rise = rise(stored, difference.saved().entry());
-        if (this != OVERWRITE) {
+        Payload saved = difference.saved().entry().payload();
+        int rise = CounterGuard.rise(stored, saved);
+        if (this == ADD_MISSING || this == RAISE_COUNTERS) {
             return this == RAISE_COUNTERS && rise > 0;
         }
-        if (rise < 0) {
+        if (this == OVERWRITE ? rise < 0 : CounterGuard.wouldLoseCount(stored, saved)) {
             throw new RejectedException(
                     nameOf(stored.key())
                             + " may be a counter, and the backup would lower it; use raise-counters, or edit or delete the entry first");
         }
-        if (stored.version().isNewerThan(seen)) {
-            throw new RejectedException(nameOf(stored.key()) + " has changed since the offer; read the resource again");
+        if (this == OVERWRITE && stored.version().isNewerThan(seen)) {
+            throw new RejectedException(nameOf(stored.key())
+                    + " has changed since the offer; read the resource again, or use force-overwrite");
         }
         return true;
     }
 
-    /** Returns 0 unless both values are whole numbers. */
-    private static int rise(Entry stored, Entry saved) {
-        String from = new String(stored.payload().bytes(), US_ASCII);
-        String to = new String(saved.payload().bytes(), US_ASCII);
-        return INTEGER.matcher(from).matches() && INTEGER.matcher(to).matches()
-                ? new BigInteger(to).compareTo(new BigInteger(from))
-                : 0;
+    /** Returns the condition under which a selected entry is written. */
+    Check check(CheckedWrites.Difference difference) {
+        return this == FORCE_OVERWRITE
+                ? CounterGuard.forcedCheck(
+                        difference.key(),
+                        difference.stored(),
+                        difference.saved().entry().payload())
+                : difference.unchanged();
     }
 
     static String nameOf(String key) {

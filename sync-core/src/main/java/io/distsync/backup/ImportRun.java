@@ -1,12 +1,15 @@
 package io.distsync.backup;
 
+import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.admin.StoreAccess;
+import io.distsync.version.Version;
 import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -17,14 +20,16 @@ final class ImportRun {
 
     private final StoreRequests store;
     private final Predicate<CheckedWrites.Difference> rule;
+    private final Function<CheckedWrites.Difference, Check> condition;
     private final Consumer<Entry> typeCheck;
     private final CheckedWrites writes;
     private long differences;
     private long selected;
 
-    ImportRun(StoreRequests store, Predicate<CheckedWrites.Difference> rule, Consumer<Entry> typeCheck) {
+    ImportRun(StoreRequests store, ImportRule rule, Version seen, Consumer<Entry> typeCheck) {
         this.store = store;
-        this.rule = rule;
+        this.rule = difference -> rule.selects(difference, seen);
+        this.condition = rule::check;
         this.typeCheck = typeCheck;
         this.writes = new CheckedWrites(store, () -> {});
     }
@@ -43,8 +48,7 @@ final class ImportRun {
         }
         new StoreAccess(store.backend(), store.replyTimeout()).requireRoom(topic);
         try {
-
-            topics.forEachBatch(batchBytes, (saved, batch) -> writes.put(saved, batch, rule));
+            topics.forEachBatch(batchBytes, (saved, batch) -> writes.put(saved, batch, rule, condition));
         } catch (IOException | RuntimeException e) {
             if (writes.mayHaveWritten()) {
                 throw new OutcomeUnknownException(

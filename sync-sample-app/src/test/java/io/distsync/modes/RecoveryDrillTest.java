@@ -9,6 +9,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.admin.Action;
 import io.distsync.admin.SyncAdmin;
+import io.distsync.backend.TopicOptions;
 import io.distsync.cache.SyncCaches;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventHandler;
@@ -33,7 +34,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,8 +53,9 @@ class RecoveryDrillTest {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
     private static final String RUNBOOK = "runbook-recovery.md";
     private static final String EXAMPLE_FILE = "distsync-20260301T020000Z.backup";
-    private static final Topic<String> STATE =
-            Topic.of("app_state", String.class).withInitial(() -> "initial");
+    private static final Topic<String> STATE = Topic.of("app_state", String.class)
+            .withInitial(() -> "initial")
+            .withRetention(TopicOptions.Retention.everything()); // The traffic must not outrun a slow operator.
 
     private final String backUp =
             Terminal.commands("backup.md", "Backing up the store").get(0);
@@ -75,14 +81,18 @@ class RecoveryDrillTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "JDBC"})
-    void anOperatorRecoversAStateAndThenTheStore(Store.Mode mode) throws Exception {
+    void anOperatorRecoversAStateAndThenTheStore(Store.Mode mode) throws Throwable {
         assumeTrue(Terminal.isAvailable(), "Bash, curl 7.84 and jq are installed");
         try (Store store = new Store(mode, directory)) {
             try {
-                startNodes(store, "--sync.restore.directory=" + directory);
+                startNodes(
+                        store,
+                        "--sync.restore.directory=" + directory,
+                        "--management.endpoint.syncadmin.show-values=when-authorized");
                 List<FencingToken> tokens = useEveryRecipe();
                 download();
-                recoverADeletedState();
+                recoverBesideTraffic(this::revertFromTheLog);
+                recoverBesideTraffic(this::importFromTheBackup);
                 loseTheStore(store);
                 recoverTheStore(store, tokens);
             } finally {
@@ -142,28 +152,58 @@ class RecoveryDrillTest {
         }
     }
 
-    private void recoverADeletedState() throws Exception {
-        List<String> steps = Terminal.commands(RUNBOOK, "Data was deleted by mistake");
+    /** The other node updates the state without a pause, from its deletion until after its recovery. */
+    private void recoverBesideTraffic(ThrowingConsumer<Terminal> recovery) throws Throwable {
         Node a = nodes.get(0);
-        try (DistributedSync<String> view = nodes.get(1).service().sync(STATE)) {
-            String version =
-                    a.service().fetchLatest(STATE).orElseThrow().version().toString();
-            a.context()
-                    .getBean(SyncAdmin.class)
-                    .perform(new Action("topics", "app_state", "delete", "", version, Map.of()), "olga", "");
-            eventually()
-                    .atMost(RECOVERY_TIMEOUT)
-                    .pollInterval(Duration.ofMillis(500))
-                    .until(() -> view.get().equals("initial"));
+        SyncService other = nodes.get(1).service();
+        String version = a.service().fetchLatest(STATE).orElseThrow().version().toString();
+        a.context()
+                .getBean(SyncAdmin.class)
+                .perform(new Action("topics", "app_state", "delete", "", version, Map.of()), "olga", "");
+        AtomicBoolean isOver = new AtomicBoolean();
+        AtomicInteger updates = new AtomicInteger();
+        FutureTask<Void> traffic = new FutureTask<>(() -> {
+            while (!isOver.get()) {
+                int number = updates.incrementAndGet();
+                other.optimisticUpdate(STATE, text -> text.split(" ", 2)[0] + " " + number);
+            }
+            return null;
+        });
+        new Thread(traffic, "traffic").start();
+        try (DistributedSync<String> view = a.service().sync(STATE)) {
+            eventually().until(() -> updates.get() > 25 && view.get().startsWith("initial "));
 
-            act(a, steps.get(1), a.terminal().run(steps.get(0)).json());
+            recovery.accept(a.terminal());
 
-            eventually()
-                    .atMost(RECOVERY_TIMEOUT)
-                    .pollInterval(Duration.ofMillis(500))
-                    .until(() -> view.get().equals("precious"));
+            eventually().until(() -> view.get().startsWith("precious "));
+        } finally {
+            isOver.set(true);
         }
+        assertThat(traffic).succeedsWithin(RECOVERY_TIMEOUT);
         assertThat(a.terminal().get("syncadmin/losses").path("resources")).isEmpty();
+    }
+
+    private void revertFromTheLog(Terminal terminal) throws Exception {
+        List<String> steps = Terminal.commands(RUNBOOK, "From the log");
+        JsonNode page = terminal.run(steps.get(0).replace("CURSOR", "")).json().path("details");
+        while (page.has("olderChanges")) {
+            String cursor = page.path("olderChanges").asString();
+            page = terminal.run(steps.get(0).replace("CURSOR", cursor)).json().path("details");
+        }
+        JsonNode oldest = page.path("changes").path(page.path("changes").size() - 1);
+        assertThat(oldest.path("value").asString()).contains("precious");
+
+        assertApplied(
+                terminal, steps.get(1).replace("VERSION", oldest.path("version").asString()));
+    }
+
+    private void importFromTheBackup(Terminal terminal) throws Exception {
+        List<String> steps = Terminal.commands(RUNBOOK, "From a backup");
+        JsonNode saved = terminal.run(steps.get(0)).json();
+        assertThat(saved.at("/details/items/0/value").asString()).contains("precious");
+        assertThat(saved.at("/details/items/0/storedValue").asString()).contains("initial");
+
+        act(terminal, steps.get(1).replace("add-missing", "force-overwrite"), saved);
     }
 
     private void loseTheStore(Store store) throws Exception {
@@ -211,7 +251,7 @@ class RecoveryDrillTest {
         assertLossIsShown();
         Node b = nodes.get(1);
 
-        act(b, steps.get(2), b.terminal().run(steps.get(1)).json().at("/resources/0"));
+        act(b.terminal(), steps.get(2), b.terminal().run(steps.get(1)).json().at("/resources/0"));
 
         assertThat(nodes.get(0).terminal().run(backUp).exit()).isZero();
         assertThat(nodes).allMatch(node -> node.lossMeter() == 0);
@@ -226,14 +266,14 @@ class RecoveryDrillTest {
         assertThat(Collections.min(b.shop().hold())).isGreaterThan(Collections.max(oldTokens));
     }
 
-    private static void act(Node node, String command, JsonNode resource) throws Exception {
-        String expected = resource.at("/actions/0/expected").asString();
-        assertThat(node.terminal()
-                        .run(command.replace("EXPECTED", expected))
-                        .json()
-                        .path("outcome")
-                        .asString())
-                .isEqualTo("applied");
+    private static void act(Terminal terminal, String command, JsonNode resource) throws Exception {
+        assertApplied(
+                terminal,
+                command.replace("EXPECTED", resource.at("/actions/0/expected").asString()));
+    }
+
+    private static void assertApplied(Terminal terminal, String command) throws Exception {
+        assertThat(terminal.run(command).json().path("outcome").asString()).isEqualTo("applied");
     }
 
     private void startNodes(Store store, String... arguments) throws Exception {

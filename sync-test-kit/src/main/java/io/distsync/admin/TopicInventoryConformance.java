@@ -17,6 +17,7 @@ import io.distsync.RecipeNodes;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
+import io.distsync.backend.Check;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -315,7 +317,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
             assertThat(topic.details()).containsEntry("owner", prefix);
             assertThat(topic.toString()).doesNotContain("secret");
             assertThat(verbs(topic)).isEmpty();
-            for (String verb : List.of("edit", "create", "set", "revert", "delete", "remove")) {
+            for (String verb : List.of("edit", "create", "set", "revert", "force-revert", "delete", "remove")) {
                 Action action = new Action("topics", id, verb, "key", version, Map.of("value", "1", "confirm", id));
                 assertThatThrownBy(() -> node.topics.kind().perform(action)).isInstanceOf(RejectedException.class);
             }
@@ -447,6 +449,68 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
         topics.assertStale(revert);
         topics.kind().perform(topics.offered(id, "revert").withArgument("version", first));
         assertThat(map.get("a").orElseThrow().value()).isEqualTo(SECRET);
+    }
+
+    @Test
+    @DisplayName("O47: the pages of a log have each change once beside a writer, and any of their values returns")
+    void olderChanges() {
+        SyncMap<Limit> map = new Node().service().map(limits().withRetention(TopicOptions.Retention.everything()));
+        String first = map.put("a", SECRET).version().toString();
+        fill(map, 0, 1_300);
+        map.put("a", new Limit(2, ""));
+        KindUnderTest topics = new Node().topics;
+        ResourceQuery query = ResourceQuery.defaults().withLimit(ResourceQuery.MAX_LIMIT);
+
+        List<Resource> all = pagesOfLog(topics, query, () -> fill(map, 0, 7));
+        List<Resource> filtered = pagesOfLog(topics, query.withFilter("a"), () -> {});
+
+        assertThat(all)
+                .flatMap(page -> column(page, "changes", "version"))
+                .map(version -> (int) Version.of((String) version).revision())
+                .isEqualTo(IntStream.range(0, 1_302).mapToObj(i -> 1_302 - i).toList());
+        assertThat(all.toString()).doesNotContain("secret");
+        assertThat(filtered).flatMap(page -> column(page, "changes", "key")).containsExactly("a", "a");
+        Resource last = filtered.get(filtered.size() - 1);
+        assertThat(verbs(last)).containsExactly("revert", "force-revert");
+        topics.kind().perform(Action.of("topics", last, last.actions().get(0)).withArgument("version", first));
+        assertThat(map.get("a").orElseThrow().value()).isEqualTo(SECRET);
+    }
+
+    private List<Resource> pagesOfLog(KindUnderTest topics, ResourceQuery query, Runnable betweenPages) {
+        List<Resource> pages = new ArrayList<>();
+        String cursor = null;
+        do {
+            Resource page = topics.kind()
+                    .find(limits().name(), query.withCursor(cursor))
+                    .orElseThrow();
+            pages.add(page);
+            betweenPages.run();
+            cursor = (String) page.details().get("olderChanges");
+        } while (cursor != null);
+        return pages;
+    }
+
+    @Test
+    @DisplayName("O48: a forced reversal replaces a later value, keeps its lease, and lowers no fence")
+    void forcedReversal() {
+        Node node = new Node();
+        String id = limits().name();
+        SyncMap<Limit> map = node.service().map(limits());
+        Version first = map.put("a", SECRET).version();
+        map.remove("a");
+        Action forced = node.topics.offered(id, "force-revert").withArgument("version", first.toString());
+        map.commit(commit -> commit.put("a", new Limit(2, ""), LeaseOptions.lease("holder", Duration.ofMinutes(5))));
+        LongPredicate passesFence = epoch -> node.store.commit(
+                id, first, limits().options(), List.of(Check.fence("writer", new Version(epoch, 1, 0))), List.of());
+        assertThat(passesFence.test(7)).isTrue();
+
+        node.topics.kind().perform(forced);
+
+        assertThat(map.read(Selection.keys("a")).entries()).singleElement().satisfies(entry -> {
+            assertThat(entry.value()).isEqualTo(SECRET);
+            assertThat(entry.leaseId()).isEqualTo("holder");
+        });
+        assertThat(passesFence.test(6)).isFalse();
     }
 
     /** A store may need several sweeps to find that a topic has no subscriber. */

@@ -28,10 +28,14 @@ import io.distsync.version.Version;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -105,6 +109,18 @@ public final class StoreAccess {
     /** Reads entries without using the topic. The page ends after {@link #PAGE_BYTES}. */
     public Page peek(String topic, Selection selection) {
         return await(admin().peek(topic, selection, PAGE_BYTES));
+    }
+
+    /** Reads those of the keys that exist, however large their values are, without using the topic. */
+    public Map<String, Entry> peekAll(String topic, Collection<String> keys) {
+        Map<String, Entry> entries = new LinkedHashMap<>();
+        Set<String> unread = new TreeSet<>(keys);
+        Page page;
+        do {
+            page = peek(topic, Selection.keys(List.copyOf(unread)));
+            page.entries().forEach(entry -> entries.put(entry.key(), entry));
+        } while (page.more() && unread.removeAll(entries.keySet()));
+        return entries;
     }
 
     /** Reads a page of the log. */

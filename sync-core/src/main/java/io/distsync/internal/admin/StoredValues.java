@@ -1,4 +1,4 @@
-package io.distsync.admin;
+package io.distsync.internal.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,13 +7,14 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Payload;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the entries and the changes of a topic. Only a whole value has the key {@code value}, so no editor writes back an excerpt. */
-final class StoredValues {
+public final class StoredValues {
 
     private static final int MAX_VALUE_BYTES = 256 * 1024;
     private static final int MAX_LOGGED_BYTES = 16 * 1024;
@@ -21,7 +22,8 @@ final class StoredValues {
 
     private StoredValues() {}
 
-    static Map<String, Object> describe(Entry entry, boolean showValue) {
+    /** Describes an entry. */
+    public static Map<String, Object> describe(Entry entry, boolean showValue) {
         Map<String, Object> item = new LinkedHashMap<>();
         item.put("key", entry.key());
         item.put("version", entry.version().toString());
@@ -30,12 +32,28 @@ final class StoredValues {
         return item;
     }
 
-    static Map<String, Object> describe(Change change, boolean showValue) {
+    /** Describes a logged change. */
+    public static Map<String, Object> describe(Change change, boolean showValue) {
         Map<String, Object> item = new LinkedHashMap<>();
         item.put("version", change.version().toString());
         item.put("key", change.key());
         item.put("cause", change.cause().name());
         addValue(item, bytesOf(change.payload()), showValue, MAX_LOGGED_BYTES);
+        return item;
+    }
+
+    /** Describes an entry of a backup beside the entry that the store has now. */
+    public static Map<String, Object> compare(Entry saved, @Nullable Entry stored, boolean showValue) {
+        byte[] savedBytes = saved.payload().bytes();
+        byte[] storedBytes = stored == null ? null : bytesOf(stored.payload());
+        Map<String, Object> item = new LinkedHashMap<>();
+        item.put("key", saved.key());
+        item.put("status", stored == null ? "missing" : Arrays.equals(savedBytes, storedBytes) ? "same" : "differs");
+        addValue(item, savedBytes, showValue, MAX_VALUE_BYTES);
+        Map<String, Object> present = new LinkedHashMap<>();
+        addValue(present, storedBytes, showValue, MAX_LOGGED_BYTES);
+        present.forEach(
+                (name, value) -> item.put("stored" + Character.toUpperCase(name.charAt(0)) + name.substring(1), value));
         return item;
     }
 
@@ -58,7 +76,7 @@ final class StoredValues {
     }
 
     /** Returns {@code null} without a payload, and for an object that only local mode can hold. */
-    static byte @Nullable [] bytesOf(@Nullable Payload payload) {
+    public static byte @Nullable [] bytesOf(@Nullable Payload payload) {
         try {
             return payload == null ? null : payload.bytes();
         } catch (IllegalArgumentException notEncodable) {
@@ -67,7 +85,7 @@ final class StoredValues {
     }
 
     /** Returns the text of a value that an operator can edit. */
-    static @Nullable String editableText(byte @Nullable [] bytes) {
+    public static @Nullable String editableText(byte @Nullable [] bytes) {
         return bytes != null && bytes.length <= MAX_VALUE_BYTES && isText(bytes) ? new String(bytes, UTF_8) : null;
     }
 
