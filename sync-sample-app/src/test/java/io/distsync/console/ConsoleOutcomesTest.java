@@ -61,15 +61,21 @@ class ConsoleOutcomesTest {
     private RedisServer redis;
     private Browser browser;
     private Operator operator;
+    private Path backups;
 
     record Limit(int requests) {}
 
     @BeforeAll
-    void start() throws IOException {
+    void start(@TempDir Path directory) throws IOException {
+        backups = directory;
         browser = closeLater(Browser.open());
         redis = closeLater(RedisServer.start(Durability.NONE));
         one = closeLater(ConsoleNode.start(
-                "web-1", redis.port(), "spring.profiles.active=prod,eu", "pool.texts.greeting=Hello"));
+                "web-1",
+                redis.port(),
+                "spring.profiles.active=prod,eu",
+                "pool.texts.greeting=Hello",
+                "sync.restore.directory=" + backups));
         other = closeLater(ConsoleNode.start("web-2", redis.port()));
         operator = new Operator(
                 browser,
@@ -206,6 +212,85 @@ class ConsoleOutcomesTest {
             operator.applies("revert");
             eventually().until(() -> view.get().requests() == 7);
         }
+    }
+
+    @Test
+    void deletedStateReturnsFromAnOlderPageBesideTraffic() {
+        Topic<Limit> topic = Topic.of("busy", Limit.class).withInitial(() -> new Limit(0));
+        other.getBean(SyncService.class).send(topic, new Limit(4711));
+        deleteAndUpdate(topic);
+
+        operator.click("[data-page=older]");
+        operator.sees("main", "{\"requests\":4711}");
+        operator.looksAt("older-changes");
+        overwritesOnlyByForce(topic, "tr:last-child [data-action=revert]", "force-revert");
+
+        operator.signIn("victor", link("topics", "busy"));
+        operator.click("[data-page=older]");
+        operator.find("[data-page=latest]");
+        seesNeitherValuesNorActions();
+    }
+
+    @Test
+    void deletedStateIsShownInABackupAndReturnsBesideTraffic() throws IOException {
+        Topic<Limit> topic = Topic.of("saved", Limit.class).withInitial(() -> new Limit(0));
+        other.getBean(SyncService.class).send(topic, new Limit(4711));
+        other.getBean(SyncBackups.class).backUp(backups.resolve("monday.backup"));
+        deleteAndUpdate(topic);
+
+        operator.open(link("imports", "monday.backup/saved") + "&filter=a");
+        operator.sees("main", "An import writes the whole topic.");
+        assertThat(browser.all("[data-action]")).isEmpty();
+        operator.open(link("imports", "monday.backup"));
+        operator.looksAt("import-file");
+        operator.click("a[title=saved]");
+        operator.sees("tbody", "{\"requests\":4711}");
+        operator.sees("tbody", "{\"requests\":25}");
+        operator.looksAt("import-topic");
+        overwritesOnlyByForce(topic, "[data-action=overwrite]", "force-overwrite");
+
+        operator.signIn("victor", link("imports", "monday.backup/saved"));
+        operator.sees("tbody", "Differs");
+        seesNeitherValuesNorActions();
+    }
+
+    private void deleteAndUpdate(Topic<Limit> topic) {
+        operator.signIn("olga", link("topics", topic.name()));
+        operator.applies("delete");
+        for (int i = 0; i < 25; i++) {
+            update(topic);
+        }
+        operator.open(link("topics", topic.name()));
+    }
+
+    private int update(Topic<Limit> topic) {
+        return other.getBean(SyncService.class)
+                .optimisticUpdate(topic, limit -> new Limit(limit.requests() + 1))
+                .value()
+                .requests();
+    }
+
+    private void overwritesOnlyByForce(Topic<Limit> topic, String button, String forced) {
+        operator.click(button);
+        operator.sees("dialog", "{\"requests\":4711}");
+        update(topic);
+        operator.confirm("deleted by mistake");
+        operator.sees("dialog", "Not applied.");
+
+        operator.click("dialog [type=checkbox]");
+        operator.looksAt(forced);
+        assertThat(update(topic)).isEqualTo(27);
+        operator.confirm("");
+
+        operator.sees("#messages", "Applied.");
+        assertThat(update(topic)).isEqualTo(4712);
+        operator.open("?kind=audit");
+        assertThat(operator.text("tbody tr")).contains(forced, topic.name(), "olga", "deleted by mistake");
+    }
+
+    private void seesNeitherValuesNorActions() {
+        assertThat(operator.text("main")).contains("Values are hidden.").doesNotContain("requests");
+        assertThat(browser.all("[data-action]")).isEmpty();
     }
 
     private void save(String value) {

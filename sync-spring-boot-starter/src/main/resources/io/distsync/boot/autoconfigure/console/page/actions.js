@@ -12,6 +12,11 @@ import { field, notice } from './widgets.js';
 
 const DESTRUCTIVE = /^(release|delete|remove|overwrite|clear|skip|step-down|out-of-service)$|loss$/;
 
+/** A forced action has no button. The dialog of the checked action offers it as a choice. */
+export function isForced(kind, offer) {
+  return ['topics', 'imports'].includes(kind) && offer.name.startsWith('force-');
+}
+
 /** `part` is the holder, entry or other part that the offer concerns, if any. */
 export function actionButton(kind, resource, offer, part) {
   return h('button', {
@@ -30,6 +35,9 @@ function ask(kind, resource, offer, part) {
   const editor = offer.arguments.includes('value') ? valueEditor(isNew ? resource.details.initialValue ?? '' : part?.value) : null;
   const logged = kind === 'topics' && offer.name === 'revert' ? part : null;
   const owner = part?.owner ?? resource.details.leader?.owner;
+  const saved = kind === 'imports' && resource.details.entries === 1 && resource.details.items?.[0];
+  const forced = resource.actions.find((each) => isForced(kind, each) && each.name === `force-${offer.name}` && each.target === offer.target);
+  let chosen = offer;
   confirm({
     title,
     verb: editor ? 'Save' : verb,
@@ -44,6 +52,10 @@ function ask(kind, resource, offer, part) {
       logged
         ? facts({ version: logged.version, value: logged.value, excerpt: logged.excerpt })
         : offer.arguments.map((name) => (name === 'value' ? editor.view : argumentField(name, resource))),
+      saved && facts({ savedValue: saved.value, savedExcerpt: saved.excerpt }),
+      forced && h('label.choice', {},
+        h('input', { type: 'checkbox', onchange: ({ target }) => { chosen = target.checked ? forced : offer; } }),
+        h('span', {}, h('strong', {}, 'Overwrite whatever is there'), h('span.hint', {}, furtherWarning(forced, offer)))),
     ],
     submit: (fields) => {
       const problem = editor?.problem(fields.value);
@@ -54,11 +66,15 @@ function ask(kind, resource, offer, part) {
         ...(logged && { version: logged.version }),
         ...(editor && { value: editor.toStored(fields.value) }),
         id: resource.id,
-        action: offer.name,
-        expected: offer.expected,
+        action: chosen.name,
+        expected: chosen.expected,
       });
     },
   });
+}
+
+function furtherWarning(forced, offer) {
+  return forced.warning.split(/(?<=\.) /).filter((sentence) => !offer.warning.includes(sentence)).join(' ');
 }
 
 function argumentField(name, { id }) {

@@ -7,7 +7,7 @@ const LABELS = new Map(Object.entries({
   shardCount: 'Shards', memberCount: 'Members', nodeCount: 'Nodes', runCount: 'Runs', runningCount: 'Running', lagEvents: 'Events behind',
   local: 'On this node', changes: 'Latest changes', expected: 'Expected token or version',
   'out-of-service': 'Take out of service', 'in-service': 'Put into service', create: 'Create an entry', set: 'Set the state',
-  revert: 'Bring back',
+  revert: 'Bring back', storedValue: 'Present value', storedExcerpt: 'Present excerpt', storedEntries: 'Present entries',
 }));
 
 let skew = 0;

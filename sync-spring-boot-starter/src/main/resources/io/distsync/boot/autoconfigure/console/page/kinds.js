@@ -98,6 +98,14 @@ const KINDS = new Map(Object.entries({
     about: 'The topics of the store, with those of the recipes.',
     columns: ['entries', 'bytes', 'head', 'owner'],
     partActions: ['edit', 'delete'],
+    drawn: ['olderChanges'],
+  },
+  imports: {
+    about: 'The backups in sync.restore.directory of this node.',
+    rows: {
+      items: ({ key, status, value, excerpt, storedValue, storedExcerpt }) =>
+        ({ key, status, savedValue: value, savedExcerpt: excerpt, storedValue, storedExcerpt }),
+    },
   },
   losses: {
     about: 'A loss of stored data that no operator has acknowledged.',

@@ -79,15 +79,16 @@ export function idOfPart(part) {
 
 /**
  * Lists the parts of one resource, such as the entries of a topic. Each page is the resource, or null if it does not exist. An item
- * has a `part` and the name of its `list`. The changes of a topic are no parts: every page repeats them.
+ * has a `part` and the name of its `list`. The changes of a topic are no parts: every page repeats them. `start` is the
+ * cursor of the first page.
  */
-export function partsOf(kind, id, filter, step) {
+export function partsOf(kind, id, filter, step, start) {
   const absentAsNull = (failure) => {
     if (failure.status !== 404) throw failure;
     return null;
   };
   return new Listing({
-    page: (cursor, limit) => get(['syncadmin', kind], { id, filter, cursor, limit }).catch(absentAsNull),
+    page: (cursor = start, limit) => get(['syncadmin', kind], { id, filter, cursor, limit }).catch(absentAsNull),
     items: (resource) => Object.entries(resource?.details ?? {})
       .filter(([list, parts]) => list !== 'changes' && Array.isArray(parts))
       .flatMap(([list, parts]) => parts.filter((part) => typeof part === 'object').map((part) => ({ list, part }))),

@@ -1,6 +1,6 @@
 // The query string holds the whole location, so every screen has a link. Unlike a fragment, a query survives a form login.
 
-const NAMES = ['page', 'kind', 'id', 'filter', 'profile', 'version'];
+const NAMES = ['page', 'kind', 'id', 'filter', 'changes', 'profile', 'version'];
 
 let listener = () => {};
 

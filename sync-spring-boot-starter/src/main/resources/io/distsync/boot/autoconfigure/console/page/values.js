@@ -13,7 +13,7 @@ const MAX_INLINE_LENGTH = 100;
 const LEVELS = [
   ['good', /^(up|succeeded|applied|completed|current|running|leader|live|healthy|caught.up)$/i],
   ['bad', /^(down|failed|lost|unreachable|timed.out|stuck|stalled)$/i],
-  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|outdated)$/i],
+  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|outdated|missing|differs)$/i],
 ];
 
 export function levelOf(status) {
@@ -49,7 +49,7 @@ export function show(key, value) {
     if (key.endsWith('Millis')) return duration(value);
     return /bytes$/i.test(key) ? h('span.amount', {}, bytes(value)) : number(value);
   }
-  if (key === 'value' || key === 'initialValue') return stored(value);
+  if (/^(value|(initial|saved|stored)Value)$/.test(key)) return stored(value);
   if (VERBATIM_KEY.test(key)) return value && verbatim(value);
   if (STATUS_KEY.test(key)) return pill(levelOf(value), label(value));
   return INSTANT.test(value) ? time(value) : value;
