@@ -46,6 +46,9 @@ interface AdminStatements {
     /** Begins a read-only transaction that sees one snapshot. The caller ends it. */
     Moment beginSnapshot(Connection connection) throws SQLException;
 
+    /** Begins such a transaction on a read-only server, where staged events cannot move. Fails if there are any. */
+    Moment beginStaleSnapshot(Connection connection) throws SQLException;
+
     /** Implements {@link io.distsync.backend.StoreSnapshot#entries}, from the key {@code low} (inclusive). */
     TimedPage storedEntries(Connection connection, String topic, String low, int maxBytes, long nowMillis)
             throws SQLException;

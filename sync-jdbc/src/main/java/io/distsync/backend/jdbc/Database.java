@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -128,6 +129,30 @@ final class Database {
             throw e instanceof SyncException
                     ? e
                     : new BackendUnavailableException("cannot connect to the database: " + e, e);
+        }
+    }
+
+    /** Opens a connection if the server is read-only. That server may be stale, so the node neither follows it nor learns from it. */
+    Optional<Session> connectIfReadOnly(Duration timeout) {
+        Connection connection = null;
+        Dialect opened = null;
+        try {
+            connection = dataSource.getConnection();
+            open.add(connection);
+            if (closed) {
+                throw new ServiceClosedException("the backend is closed");
+            }
+            connection.setAutoCommit(true);
+            setTimeout(connection, timeout);
+            Dialect known = dialect;
+            opened = Dialect.openIfReadOnly(connection, known == null ? settings : settings.boundTo(known.schema()));
+            return opened == null ? Optional.empty() : Optional.of(new Session(connection, opened));
+        } catch (SQLException e) {
+            throw new BackendUnavailableException("cannot connect to the database: " + reason(e), e);
+        } finally {
+            if (opened == null) {
+                release(connection);
+            }
         }
     }
 

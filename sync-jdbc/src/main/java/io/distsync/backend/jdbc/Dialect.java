@@ -120,6 +120,11 @@ interface Dialect {
         return PostgresSchema.open(connection, settings);
     }
 
+    /** Checks the schema of a read-only server. Returns {@code null} if the server is writable. */
+    static @Nullable Dialect openIfReadOnly(Connection connection, JdbcSettings settings) throws SQLException {
+        return PostgresSchema.openIfReadOnly(connection, settings);
+    }
+
     Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException;
 
     /** Locks the head, expires the overdue entries of the selection and reads the others. */

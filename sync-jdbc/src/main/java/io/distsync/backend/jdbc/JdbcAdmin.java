@@ -4,6 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
@@ -121,6 +122,11 @@ record JdbcAdmin(Database database, JdbcSettings settings, Workers workers, Back
     @Override
     public Optional<StoreSnapshot> openSnapshot() {
         return Optional.of(JdbcSnapshot.open(database, settings));
+    }
+
+    @Override
+    public Optional<StaleSnapshot> openStaleSnapshot() {
+        return JdbcSnapshot.openIfReadOnly(database, settings);
     }
 
     /** The wait for a turn counts towards the timeout. */

@@ -20,7 +20,19 @@ public final class JdbcSetupException extends NotAppliedException {
         /** The tables have a layout that this release cannot use. */
         UNKNOWN_LAYOUT,
         /** The database user lacks a privilege on the schema, a table or a function. */
-        MISSING_PRIVILEGE
+        MISSING_PRIVILEGE,
+        /**
+         * The tables exist, but lack their rows or keys, as after a schema-only dump or during a restore.
+         *
+         * @since 0.4.0
+         */
+        INCOMPLETE_TABLES,
+        /**
+         * The schema has no store, but an object with a name that distsync needs.
+         *
+         * @since 0.4.0
+         */
+        NAME_CLASH
     }
 
     private final Problem problem;

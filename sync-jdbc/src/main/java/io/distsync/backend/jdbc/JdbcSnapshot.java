@@ -2,6 +2,7 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.FenceListing;
 import io.distsync.backend.History;
+import io.distsync.backend.StaleSnapshot;
 import io.distsync.backend.StoreSnapshot;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
@@ -11,13 +12,14 @@ import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A read-only transaction. It has a connection of its own, because a slow reader would occupy one of the pool for long. */
-final class JdbcSnapshot implements StoreSnapshot {
+final class JdbcSnapshot implements StaleSnapshot {
 
     private final Database database;
     private final JdbcSettings settings;
@@ -33,12 +35,34 @@ final class JdbcSnapshot implements StoreSnapshot {
     }
 
     static StoreSnapshot open(Database database, JdbcSettings settings) {
-        Database.Session session =
-                database.connect(Collections.max(List.of(settings.timeout(), Database.SETUP_TIMEOUT)));
+        return begin(
+                database,
+                settings,
+                database.connect(timeout(settings)),
+                (dialect, own) -> dialect.admin().beginSnapshot(own));
+    }
+
+    static Optional<StaleSnapshot> openIfReadOnly(Database database, JdbcSettings settings) {
+        return database.connectIfReadOnly(timeout(settings))
+                .map(session -> begin(
+                        database,
+                        settings,
+                        session,
+                        (dialect, own) -> dialect.admin().beginStaleSnapshot(own)));
+    }
+
+    private static Duration timeout(JdbcSettings settings) {
+        return Collections.max(List.of(settings.timeout(), Database.SETUP_TIMEOUT));
+    }
+
+    private static JdbcSnapshot begin(
+            Database database,
+            JdbcSettings settings,
+            Database.Session session,
+            Database.Call<AdminStatements.Moment> start) {
         Connection connection = session.connection();
         try {
-            return new JdbcSnapshot(
-                    database, settings, connection, session.dialect().admin().beginSnapshot(connection));
+            return new JdbcSnapshot(database, settings, connection, start.run(session.dialect(), connection));
         } catch (SQLException e) {
             database.abort(connection);
             throw Database.notApplied("the start of a snapshot", session.dialect(), e);
@@ -76,6 +100,12 @@ final class JdbcSnapshot implements StoreSnapshot {
     @Override
     public History history(String topic, Version after, int limit) {
         return read((dialect, own) -> dialect.history(own, settings.stored(topic), after, limit));
+    }
+
+    @Override
+    public long readEpochFloor() {
+        long floor = read((dialect, own) -> dialect.admin().epochFloor(own));
+        return Math.max(floor, moment.millis());
     }
 
     @Override

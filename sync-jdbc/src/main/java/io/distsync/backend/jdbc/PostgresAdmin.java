@@ -12,6 +12,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.RejectedException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.sql.Connection;
@@ -69,6 +70,11 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true),
                 CASE WHEN current_setting('transaction_timeout', true) <> '0'
                     THEN set_config('transaction_timeout', '0', true) END""";
+
+    private static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; ";
+
+    /** The functions recognize a read-only server by this default. The transaction itself stays read-only. */
+    private static final String ACCEPT_READ_ONLY = "SET LOCAL default_transaction_read_only = off; ";
 
     /** A snapshot with staged events would hold half of their transaction. The next attempt follows in the same round trip. */
     private static final String MOVE_STAGED =
@@ -129,9 +135,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
 
     @Override
     public Moment beginSnapshot(Connection connection) throws SQLException {
-        String begin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " + START_SNAPSHOT
-                + (dialect.layout() < 2 ? ", false" : ", EXISTS (SELECT FROM @schema@.sync_staged_topics())")
-                + " AS staged";
+        String begin = BEGIN_SNAPSHOT + selectStart();
         long deadline = System.nanoTime() + Database.SETUP_TIMEOUT.toNanos();
         for (String sql = begin; System.nanoTime() - deadline < 0; sql = MOVE_STAGED + begin) {
             try (Statement statement = connection.createStatement()) {
@@ -150,6 +154,27 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 "the snapshot did not start, because staged events could not move within "
                         + Database.SETUP_TIMEOUT.toSeconds()
                         + " s; a transaction holds their event store, or an import is still moving");
+    }
+
+    @Override
+    public Moment beginStaleSnapshot(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(inSchema(BEGIN_SNAPSHOT + ACCEPT_READ_ONLY + selectStart()));
+            ResultSet row = PostgresDialect.only(lastResult(statement));
+            if (row.getBoolean("staged")) {
+                throw new RejectedException(
+                        inSchema(
+                                "the backup would lack committed events that are still staged on the read-only server;"
+                                        + " use pg_dump, or first move them with: BEGIN READ WRITE; SELECT @schema@.sync_prepare_snapshot(); COMMIT"));
+            }
+            return new Moment(dialect.insideTransaction(), row.getLong(1));
+        }
+    }
+
+    private String selectStart() {
+        return START_SNAPSHOT
+                + (dialect.layout() < 2 ? ", false" : ", EXISTS (SELECT FROM @schema@.sync_staged_topics())")
+                + " AS staged";
     }
 
     private static ResultSet lastResult(Statement statement) throws SQLException {

@@ -66,6 +66,11 @@ final class JdbcFailures {
                                 + " Alternatively, grant the database user CREATE on the schema and"
                                 + " set sync.jdbc.create-schema=true. If the tables are in another schema, set"
                                 + " sync.jdbc.schema.";
+                    case INCOMPLETE_TABLES ->
+                        "Start the application when the restore has ended. To begin with an empty store instead, as after a"
+                                + " schema-only dump, run SELECT sync_initialize() in the schema of the tables.";
+                    case NAME_CLASH ->
+                        "If the object belongs to the application, set sync.jdbc.schema to another schema, such as distsync.";
                     case UNKNOWN_LAYOUT ->
                         "Use the release of distsync that has created or migrated the tables, or set sync.jdbc.schema to"
                                 + " another schema.";

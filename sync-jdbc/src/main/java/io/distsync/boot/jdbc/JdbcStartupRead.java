@@ -93,6 +93,7 @@ final class JdbcStartupRead {
     private static boolean hasNoTables(@Nullable Throwable failure) {
         return failure instanceof JdbcSetupException setup
                 ? setup.problem() == JdbcSetupException.Problem.MISSING_SCHEMA
+                        || setup.problem() == JdbcSetupException.Problem.NAME_CLASH
                         || setup.problem() == JdbcSetupException.Problem.UNSUPPORTED_DATABASE
                 : failure != null && hasNoTables(failure.getCause());
     }

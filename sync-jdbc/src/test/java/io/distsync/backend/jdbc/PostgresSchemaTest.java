@@ -18,6 +18,9 @@ import java.util.concurrent.Phaser;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @ServerTest
@@ -85,9 +88,44 @@ class PostgresSchemaTest {
                 CREATE SCHEMA a; CREATE TABLE a.sync_place (id integer);
                 CREATE SCHEMA b; CREATE FUNCTION b.sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT 7'""");
 
-        assertRefused(builder().schema("a"), Problem.MISSING_SCHEMA, "sync_place");
-        assertRefused(builder().schema("b"), Problem.MISSING_SCHEMA, "sync_now");
+        assertRefused(builder().schema("a"), Problem.NAME_CLASH, "sync_place");
+        assertRefused(builder().schema("b"), Problem.NAME_CLASH, "sync_now");
         assertThat(server.query(database, "SELECT b.sync_now()")).isEqualTo("7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TABLE, sync_log, (id int)",
+        "TABLE, sync_store, (id int)",
+        "TABLE, sync_reply, (id int)",
+        "TABLE, sync_staged, (id int)",
+        "VIEW, sync_entry, AS SELECT 1",
+        "SEQUENCE, sync_log_request, START 1",
+        "DOMAIN, sync_topic, AS text"
+    })
+    void clashIsNamedAndAnotherSchemaAvoidsIt(String kind, String name, String definition) {
+        server.execute(database, String.join(" ", "CREATE", kind, name, definition));
+
+        assertRefused(builder(), Problem.NAME_CLASH, name);
+        assertRefused(builder().createSchema(false), Problem.NAME_CLASH, name);
+        assertThat(increment(builder().schema("distsync"))).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sync_store",
+                "sync_log",
+                "sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_staged"
+            })
+    void emptyTablesAreRefusedWithTheRemedy(String tables) {
+        increment(builder());
+        server.execute(database, "TRUNCATE " + tables);
+
+        assertRefused(builder(), Problem.INCOMPLETE_TABLES, "sync_initialize()");
+
+        server.execute(database, "SELECT sync_initialize()");
+        assertThat(increment(builder())).isEqualTo(tables.contains("sync_entry") ? 1 : 2);
     }
 
     @Test

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distsync.SyncService;
+import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;
@@ -163,6 +165,21 @@ class JdbcFailuresTest {
         }
 
         @Test
+        void emptyTablesNameTheRemedy() {
+            database.runner().run(TestDatabase::visit);
+            database.execute("TRUNCATE sync_store, sync_topic, sync_entry, sync_log, sync_fence, sync_staged");
+
+            assertFails(database.runner(), "incomplete", "SELECT sync_initialize()");
+        }
+
+        @Test
+        void clashNamesTheSettingForAnotherSchema() {
+            database.execute("CREATE TABLE sync_log (id int)");
+
+            assertFails(database.runner(), "sync_log", "set sync.jdbc.schema to another schema");
+        }
+
+        @Test
         void rejectedUserIsNamed() {
             assertFails(
                     database.runner()
@@ -184,6 +201,34 @@ class JdbcFailuresTest {
                         assertThat(context).hasNotFailed();
                         server.execute("postgres", "ALTER DATABASE " + name + " RESET ALL");
                         eventually().ignoreExceptions().until(() -> visit(context) > 0);
+                    });
+        }
+
+        @Test
+        void runningApplicationBacksUpAPrimaryThatHasTurnedReadOnly() {
+            PostgresServer server = PostgresServer.shared();
+            String name = server.createDatabase();
+
+            withoutDataSource()
+                    .withPropertyValues("sync.jdbc.url=" + server.url(name))
+                    .run(context -> {
+                        visit(context);
+                        var backend = context.getBean(SyncService.class).backend();
+                        server.execute(
+                                "postgres", "ALTER DATABASE " + name + " SET default_transaction_read_only = on");
+                        eventually().until(() -> {
+                            server.execute(
+                                    "postgres",
+                                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + name
+                                            + "'");
+                            return String.valueOf(backend.info().details().get("problem"))
+                                    .contains("read-only");
+                        });
+
+                        var backup = SyncBackups.of(backend).allowingReadOnly().backUp(OutputStream.nullOutputStream());
+
+                        assertThat(backup.entries()).isPositive();
+                        assertThat(backend.info().unreachableSince()).isNotNull();
                     });
         }
 
