@@ -36,6 +36,16 @@ public interface BackendTransaction {
     Page read(String topic, Selection selection);
 
     /**
+     * Performs a {@link #read} for a caller that needs no positions. A staged entry may have the version {@link
+     * StagingArea#UNMOVED}, and the head has no meaning.
+     *
+     * @since 0.4.0
+     */
+    default Page readWithoutMoving(String topic, Selection selection) {
+        return read(topic, selection);
+    }
+
+    /**
      * Locks the head of the topic and evaluates the commit. The commit is never a retry, so the store ignores {@link
      * Commit#known()} and never replies with {@link CommitResult.TooOld}.
      *

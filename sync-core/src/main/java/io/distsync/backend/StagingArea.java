@@ -4,6 +4,7 @@ import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @since 0.3.0
  */
 public interface StagingArea {
+
+    /**
+     * Stands for the version that a staged entry receives when it moves. No store assigns its epoch together with its link.
+     *
+     * @since 0.4.0
+     */
+    Version UNMOVED = new Version(0, 1, Long.MIN_VALUE);
 
     /**
      * The state of a locked stream.
@@ -54,4 +62,22 @@ public interface StagingArea {
 
     /** Announces the commit. It fails if the transaction is aborted, and may wait briefly for the start of a backup. */
     void beforeCommit();
+
+    /**
+     * Returns whether a write that prepares the append to the locked stream belongs in the transaction, although it then holds the
+     * head. An ordinary commit could wait for the transaction's own connection.
+     *
+     * @since 0.4.0
+     */
+    default boolean preparesInTransaction() {
+        return false;
+    }
+
+    /**
+     * Precedes the wait for an ordinary call. It returns at the latest when that call has ended.
+     *
+     * @throws io.distsync.error.NotAppliedException if open transactions leave no connection for the call, which may still run later
+     * @since 0.4.0
+     */
+    default void requireConnectionFor(CompletableFuture<?> call) {}
 }

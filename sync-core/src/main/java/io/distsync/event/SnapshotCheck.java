@@ -58,6 +58,7 @@ final class SnapshotCheck {
         try {
             Loaded<S> first = replay.get();
             if (first == null
+                    || first.aggregate().version() != loaded.aggregate().version()
                     || !first.aggregate().position().equals(loaded.aggregate().position())
                     || hasSameState(first, loaded)) {
                 return loaded;

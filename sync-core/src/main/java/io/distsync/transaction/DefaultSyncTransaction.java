@@ -86,12 +86,12 @@ final class DefaultSyncTransaction implements SyncTransaction {
 
     @Override
     public long version(EventStore<?> store, String stream) {
-        return callOnStream(store, stream, Access.READ, joined -> joined.version(stream));
+        return callOnStream(store, stream, Access.READ_WITHOUT_MOVING, joined -> joined.version(stream));
     }
 
     @Override
     public <S> Aggregate<S> load(Aggregates<S, ?, ?> aggregates, String stream) {
-        return call(aggregates, Access.READ, joined -> joined.load(stream));
+        return call(aggregates, Access.READ_WITHOUT_MOVING, joined -> joined.load(stream));
     }
 
     @Override

@@ -46,6 +46,8 @@ final class JoinedCalls {
 
     enum Access {
         READ,
+        /** A read that needs no positions, so staged events can stay where they are. */
+        READ_WITHOUT_MOVING,
         WRITE
     }
 
@@ -226,6 +228,7 @@ final class JoinedCalls {
     private final class Call extends BlockingBackend implements TimeSource {
 
         private final RecipeMap<?> map;
+        private final Access access;
         private final @Nullable StagingArea area;
         private final long startedNanos;
         private boolean needsLock;
@@ -234,6 +237,7 @@ final class JoinedCalls {
         Call(RecipeMap<?> map, Access access, @Nullable StagingArea area) {
             this.area = area;
             this.map = map;
+            this.access = access;
             this.startedNanos = map.time().nanos();
             this.needsLock = access == Access.WRITE;
         }
@@ -263,7 +267,9 @@ final class JoinedCalls {
                 waitedNanos = nanos() - before;
                 needsLock = false;
             }
-            return store.read(topic, selection);
+            return access == Access.READ_WITHOUT_MOVING
+                    ? store.readWithoutMoving(topic, selection)
+                    : store.read(topic, selection);
         }
 
         @Override

@@ -136,7 +136,10 @@ public interface SyncTransaction {
     /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
     long version(EventStore<?> store, String stream);
 
-    /** Returns the current state of a stream, as {@link Aggregates#load} does. */
+    /**
+     * Returns the current state of a stream, as {@link Aggregates#load} does. The position is absent if another transaction has
+     * {@linkplain #stage staged} the last event, and that event has no position yet.
+     */
     <S> Aggregate<S> load(Aggregates<S, ?, ?> aggregates, String stream);
 
     /**

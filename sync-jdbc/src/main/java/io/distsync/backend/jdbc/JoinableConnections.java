@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +20,15 @@ final class JoinableConnections {
 
     private final Database database;
     private final Workers workers;
+    private final SecondConnection second;
     private final Map<Object, String> comparedWith = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile @Nullable Known store;
 
-    JoinableConnections(Database database, Workers workers) {
+    JoinableConnections(Database database, Workers workers, SecondConnection second) {
         this.database = database;
         this.workers = workers;
+        this.second = second;
     }
 
     /** Throws {@link IllegalStateException} if the connection is unsuitable. */
@@ -53,11 +56,17 @@ final class JoinableConnections {
     /** Asks the store again after a mismatch, because a restart or a failover changes its identity. */
     boolean isStore(String identity) {
         String server = database.server();
-        if (new Known(server, identity).equals(store)) {
+        Known known = store;
+        if (identity.equals(known != null && known.server().equals(server) ? known.identity() : server)) {
             return true;
         }
-        String current = workers.run("identifying the database", Workers.Effect.NONE, Dialect::identify);
-        store = new Known(server, current);
-        return identity.equals(current);
+        String action = "identifying the database";
+        CompletableFuture<String> current = workers.submitUrgent(action, Workers.Effect.NONE, Dialect::identify)
+                .thenApply(found -> {
+                    store = new Known(server, found);
+                    return found;
+                });
+        second.requireFor(action, current);
+        return identity.equals(Workers.join(current));
     }
 }

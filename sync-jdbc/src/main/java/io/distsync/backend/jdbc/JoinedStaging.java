@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The staged appends of one transaction to one event store. Above {@code READ COMMITTED}, it reads through the {@link Mover}, whose
@@ -29,6 +30,7 @@ final class JoinedStaging implements StagingArea {
 
     private final JoinedTransaction transaction;
     private final Mover mover;
+    private final SecondConnection second;
     private final String topic;
     private final Deque<Staged> appends = new ArrayDeque<>();
     private final NavigableMap<String, Entry> own = new TreeMap<>();
@@ -36,9 +38,10 @@ final class JoinedStaging implements StagingArea {
     private boolean seesLatest = true;
     private long ticket;
 
-    JoinedStaging(JoinedTransaction transaction, Mover mover, String topic) {
+    JoinedStaging(JoinedTransaction transaction, Mover mover, SecondConnection second, String topic) {
         this.transaction = transaction;
         this.mover = mover;
+        this.second = second;
         this.topic = topic;
     }
 
@@ -98,7 +101,7 @@ final class JoinedStaging implements StagingArea {
                 run((dialect, connection) ->
                         dialect.staging().insert(connection, topic, ticket, entries, indexPart, size)),
                 entries));
-        entries.forEach(put -> own.put(put.key(), new Entry(put.key(), put.payload(), StagingTable.UNMOVED, null)));
+        entries.forEach(put -> own.put(put.key(), new Entry(put.key(), put.payload(), UNMOVED, null)));
     }
 
     @Override
@@ -107,6 +110,16 @@ final class JoinedStaging implements StagingArea {
             dialect.staging().end(connection);
             return true;
         });
+    }
+
+    @Override
+    public boolean preparesInTransaction() {
+        return seesLatest && second.isPooled();
+    }
+
+    @Override
+    public void requireConnectionFor(CompletableFuture<?> call) {
+        second.requireFor("a staged append with a new fencing token or above READ COMMITTED", call);
     }
 
     private StagingTable.Found find(List<String> fences, Selection selection) {
@@ -128,7 +141,7 @@ final class JoinedStaging implements StagingArea {
     private Page merge(StagingTable.Found found, Selection selection) {
         return new SortedEntries(found.entries())
                 .addAll(new SortedEntries(own).select(selection))
-                .page(StagingTable.UNMOVED, selection);
+                .page(UNMOVED, selection);
     }
 
     private <R> R run(Database.Call<R> call) {

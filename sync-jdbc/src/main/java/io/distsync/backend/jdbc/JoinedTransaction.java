@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class JoinedTransaction implements BackendTransaction {
     private final JdbcSettings settings;
     private final Announcer announcer;
     private final Mover mover;
+    private final SecondConnection second;
     private final boolean hasLayoutTwo;
     private final Map<String, JoinedStaging> areas = new HashMap<>();
 
@@ -54,12 +56,14 @@ final class JoinedTransaction implements BackendTransaction {
             JdbcSettings settings,
             Announcer announcer,
             Mover mover,
+            SecondConnection second,
             boolean hasLayoutTwo) {
         this.connection = connection;
         this.dialect = dialect;
         this.settings = settings;
         this.announcer = announcer;
         this.mover = mover;
+        this.second = second;
         this.hasLayoutTwo = hasLayoutTwo;
     }
 
@@ -89,20 +93,31 @@ final class JoinedTransaction implements BackendTransaction {
 
     @Override
     public Page read(String topic, Selection selection) {
+        return read(topic, selection, staged -> moved(stored(topic), staged));
+    }
+
+    @Override
+    public Page readWithoutMoving(String topic, Selection selection) {
+        return read(topic, selection, JoinedTransaction::unmoved);
+    }
+
+    /** The function gives versions to the entries that other transactions have staged, or returns {@code null} if it cannot. */
+    private Page read(String topic, Selection selection, Function<Map<String, Payload>, @Nullable Page> versions) {
         String stored = stored(topic);
         requireNonNull(selection, "selection");
         return run("the read of topic '" + topic + "'", () -> {
             Dialect.Read read = dialect.read(connection, stored, selection, true);
             Page page = read.page();
             if (page != null && !read.staged().isEmpty()) {
-                page = hasWritten(stored, selection) ? null : withMoved(stored, selection, page, read.staged());
+                Page staged = hasWritten(stored, selection) ? null : versions.apply(read.staged());
+                page = staged == null ? null : merge(page, staged, selection);
             }
             return page == null ? lockAndRead(stored, selection) : page;
         });
     }
 
     /** Has another connection move the entries that this snapshot sees as staged, so that the read locks nothing. */
-    private @Nullable Page withMoved(String stored, Selection selection, Page page, Map<String, Payload> staged) {
+    private @Nullable Page moved(String stored, Map<String, Payload> staged) {
         Page moved = staged.size() > Limits.MAX_PAGE
                 ? null
                 : mover.moveAndRead(stored, Selection.keys(List.copyOf(staged.keySet())));
@@ -110,10 +125,21 @@ final class JoinedTransaction implements BackendTransaction {
                 || !staged.equals(moved.entries().stream().collect(Collectors.toMap(Entry::key, Entry::payload)))) {
             return null; // An erasure since the snapshot would otherwise mix two moments.
         }
+        return moved;
+    }
+
+    private static Page unmoved(Map<String, Payload> staged) {
+        List<Entry> entries = staged.entrySet().stream()
+                .map(entry -> new Entry(entry.getKey(), entry.getValue(), StagingArea.UNMOVED, null))
+                .toList();
+        return new Page(StagingArea.UNMOVED, entries, false);
+    }
+
+    private static Page merge(Page page, Page staged, Selection selection) {
         Page merged = new SortedEntries()
                 .addAll(page.entries())
-                .addAll(moved.entries())
-                .page(moved.head(), selection);
+                .addAll(staged.entries())
+                .page(staged.head(), selection);
         return new Page(merged.head(), merged.entries(), merged.more() || page.more());
     }
 
@@ -134,8 +160,12 @@ final class JoinedTransaction implements BackendTransaction {
     @Override
     public Optional<StagingArea> staging(String topic) {
         String stored = stored(topic);
-        return hasLayoutTwo && !locked.contains(stored) && mover.hasStarted()
-                ? Optional.of(areas.computeIfAbsent(stored, absent -> new JoinedStaging(this, mover, stored))
+        return hasLayoutTwo
+                        && !locked.contains(stored)
+                        && mover.hasStarted(() -> run(
+                                "the staged append to topic '" + topic + "'",
+                                () -> dialect.staging().hasStarted(connection)))
+                ? Optional.of(areas.computeIfAbsent(stored, absent -> new JoinedStaging(this, mover, second, stored))
                         .refresh())
                 : Optional.empty();
     }

@@ -6,6 +6,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ final class Mover {
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private final Workers workers;
+    private final SecondConnection second;
     private final HeadWriter writer;
     private final Announcer announcer;
     private final Scheduler scheduler;
@@ -40,19 +43,42 @@ final class Mover {
         volatile boolean sent;
     }
 
-    Mover(Workers workers, HeadWriter writer, Announcer announcer, Scheduler scheduler) {
+    Mover(Workers workers, SecondConnection second, HeadWriter writer, Announcer announcer, Scheduler scheduler) {
         this.workers = workers;
+        this.second = second;
         this.writer = writer;
         this.announcer = announcer;
         this.scheduler = scheduler;
     }
 
-    /** Returns whether transactions may stage. It asks the store until the answer is yes. */
-    boolean hasStarted() {
-        if (!started) {
-            started = read((dialect, connection) -> dialect.staging().start(connection));
+    /**
+     * Returns whether transactions may stage. It asks the store until the answer is yes.
+     *
+     * @param ownView reads {@link StagingTable#hasStarted} in the caller's transaction
+     */
+    boolean hasStarted(Supplier<Optional<Boolean>> ownView) {
+        if (started) {
+            return true;
         }
-        return started;
+        Optional<Boolean> seen = ownView.get();
+        if (seen.equals(Optional.of(false)) && second.isPooled()) {
+            var unused = start();
+            return false;
+        }
+        boolean answer = seen.orElse(false)
+                || read((dialect, connection) -> dialect.staging().start(connection));
+        started = answer;
+        return answer;
+    }
+
+    /** Tries to start staging. The future never fails, because the next transaction asks again. */
+    CompletableFuture<?> start() {
+        return workers.submit(
+                        "the start of staging",
+                        Workers.Effect.NONE,
+                        (dialect, connection) -> dialect.staging().start(connection))
+                .thenAccept(answer -> started = answer)
+                .exceptionally(failure -> null);
     }
 
     /** Makes the next transaction ask again, because a failure may mean that the store was replaced. */
@@ -62,9 +88,10 @@ final class Mover {
 
     /** Reads outside the caller's transaction. A failure is wrapped, because it says nothing about the caller's connection. */
     <R> R read(Database.Call<R> call) {
+        CompletableFuture<R> reply = workers.submit("the read of a stream", Workers.Effect.NONE, call);
+        second.requireFor("a staged append above READ COMMITTED", reply);
         try {
-            return workers.submit("the read of a stream", Workers.Effect.NONE, call)
-                    .join();
+            return reply.join();
         } catch (CompletionException e) {
             forgetStart();
             Throwable cause = Lanes.cause(e);
@@ -75,20 +102,22 @@ final class Mover {
         }
     }
 
-    /** Moves and reads outside the caller's transaction. The result is {@code null} after a failure, such as a locked head. */
+    /**
+     * Moves and reads outside the caller's transaction. The result is {@code null} after a failure, such as a locked head.
+     *
+     * @throws NotAppliedException if a pooler has no connection left
+     */
     @Nullable
     Page moveAndRead(String topic, Selection selection) {
-        try {
-            Page page = submit(
-                            topic,
-                            (dialect, connection, locking) ->
-                                    dialect.expireAndRead(connection, topic, selection, locking))
-                    .join();
-            announcer.announce(topic, page.head());
-            return page;
-        } catch (CompletionException e) {
-            return null;
-        }
+        CompletableFuture<Page> reply = submit(
+                        topic,
+                        (dialect, connection, locking) -> dialect.expireAndRead(connection, topic, selection, locking))
+                .thenApply(page -> {
+                    announcer.announce(topic, page.head());
+                    return page;
+                });
+        second.requireFor("the read of staged events that have no positions yet", reply);
+        return reply.exceptionally(failure -> null).join();
     }
 
     /** Moves the appends that have committed, in the background. */

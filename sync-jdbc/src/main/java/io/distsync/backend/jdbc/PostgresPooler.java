@@ -19,15 +19,17 @@ final class PostgresPooler {
 
     private PostgresPooler() {}
 
-    /**
-     * Returns whether a pooler has accepted the connection, and then stops the driver from naming its statements. A pooler
-     * reports a process id of its own to the driver.
-     */
+    /** Returns whether a pooler has accepted the connection. A pooler reports a process id of its own to the driver. */
+    static boolean hasAccepted(Connection connection) throws SQLException {
+        return connection.isWrapperFor(PGConnection.class)
+                && connection.unwrap(PGConnection.class).getBackendPID() != session(connection);
+    }
+
+    /** Returns whether a pooler has accepted the connection, and then stops the driver from naming its statements. */
     static boolean detect(Connection connection) throws SQLException {
-        PGConnection driver = connection.unwrap(PGConnection.class);
-        boolean pooled = driver.getBackendPID() != session(connection);
+        boolean pooled = hasAccepted(connection);
         if (pooled) {
-            driver.setPrepareThreshold(0);
+            connection.unwrap(PGConnection.class).setPrepareThreshold(0);
         }
         return pooled;
     }

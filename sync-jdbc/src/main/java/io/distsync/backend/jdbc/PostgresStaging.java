@@ -4,6 +4,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.backend.StagingArea;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,6 +16,11 @@ import java.util.TreeMap;
 /** Calls the functions for the table {@code sync_staged}. */
 record PostgresStaging(PostgresDialect dialect) implements StagingTable {
 
+    private static final String HAS_STARTED = """
+            SELECT EXISTS (SELECT FROM {schema}.sync_staged, {schema}.sync_store
+                WHERE topic = '' AND key = '' AND payload = '{}' AND layout > 1)
+            WHERE NOT {schema}.sync_is_frozen()""";
+
     @Override
     public boolean start(Connection connection) throws SQLException {
         return dialect.call(
@@ -23,6 +29,16 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 false,
                 arguments -> {},
                 row -> PostgresDialect.only(row).getBoolean(1));
+    }
+
+    @Override
+    public Optional<Boolean> hasStarted(Connection connection) throws SQLException {
+        return dialect.call(
+                connection,
+                HAS_STARTED.replace("{schema}", PostgresSchema.quote(dialect.schema())),
+                true,
+                arguments -> {},
+                row -> row.next() ? Optional.of(row.getBoolean(1)) : Optional.empty());
     }
 
     @Override
@@ -115,7 +131,11 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 case "fence" -> found.fences().put(key, PostgresReplies.version(rows));
                 case "entry" -> found.entries().put(key, PostgresReplies.entry(rows));
                 default ->
-                    found.entries().put(key, new Entry(key, Payload.ofBytes(rows.getBytes("payload")), UNMOVED, null));
+                    found.entries()
+                            .put(
+                                    key,
+                                    new Entry(
+                                            key, Payload.ofBytes(rows.getBytes("payload")), StagingArea.UNMOVED, null));
             }
         }
         return Optional.of(found);

@@ -15,9 +15,6 @@ import java.util.Optional;
 /** The operations of a {@link Dialect} on staged appends. They need layout 2. */
 interface StagingTable {
 
-    /** Stands for the version that an entry receives when it moves. */
-    Version UNMOVED = new Version(1, 1, 1);
-
     /**
      * The locks of one append.
      *
@@ -42,6 +39,9 @@ interface StagingTable {
 
     /** Returns whether every open writer respects the locks of streams, so that transactions may stage. */
     boolean start(Connection connection) throws SQLException;
+
+    /** Returns in a joined transaction whether a {@link #start} has succeeded. The result is empty as for {@link #lock}. */
+    Optional<Boolean> hasStarted(Connection connection) throws SQLException;
 
     /** Locks a stream and reads its last entry. The result is empty if the transaction cannot see the latest commits. */
     Optional<Found> lock(Connection connection, String topic, Request request, Dialect.Locking locking)

@@ -66,9 +66,17 @@ final class Workers {
 
     /** Makes one urgent attempt and waits for it. The call must be short, because renewals wait behind it. */
     <R> R run(String action, Effect effect, Database.Call<R> call) {
+        return join(submitUrgent(action, effect, call));
+    }
+
+    <R> CompletableFuture<R> submitUrgent(String action, Effect effect, Database.Call<R> call) {
+        return submit(Kind.URGENT, action, effect, deadline() + Database.SETUP_TIMEOUT.toNanos(), call);
+    }
+
+    /** Waits for an attempt, and throws its failure without a wrapper. */
+    static <R> R join(CompletableFuture<R> attempt) {
         try {
-            return submit(Kind.URGENT, action, effect, deadline() + Database.SETUP_TIMEOUT.toNanos(), call)
-                    .join();
+            return attempt.join();
         } catch (CompletionException e) {
             Throwable failure = Lanes.cause(e);
             if (failure.getCause() instanceof JdbcSetupException unsuitable) {

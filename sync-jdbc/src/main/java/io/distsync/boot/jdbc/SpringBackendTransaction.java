@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
@@ -45,6 +46,11 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
     @Override
     public Page read(String topic, Selection selection) {
         return call(() -> store.read(topic, selection));
+    }
+
+    @Override
+    public Page readWithoutMoving(String topic, Selection selection) {
+        return call(() -> store.readWithoutMoving(topic, selection));
     }
 
     @Override
@@ -139,6 +145,16 @@ record SpringBackendTransaction(BackendTransaction store, ObservedTransaction ow
                 area.add(entries, indexPart, size);
                 return area;
             });
+        }
+
+        @Override
+        public boolean preparesInTransaction() {
+            return area.preparesInTransaction();
+        }
+
+        @Override
+        public void requireConnectionFor(CompletableFuture<?> call) {
+            area.requireConnectionFor(call);
         }
 
         @Override

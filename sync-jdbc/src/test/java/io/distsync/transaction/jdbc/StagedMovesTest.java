@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.SyncService;
@@ -13,6 +14,8 @@ import io.distsync.backend.TopicPart;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backup.SyncBackups;
+import io.distsync.event.Aggregate;
+import io.distsync.event.Decider;
 import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
 import io.distsync.event.NewEvent;
@@ -21,8 +24,6 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.transaction.TransactionParticipant;
 import io.distsync.transaction.jdbc.Bank.Booked;
 import io.distsync.version.Version;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.io.ClassPathResource;
 
 /** Tests that every call sees the staged events that have committed, and what their move costs. */
 @ServerTest
@@ -64,6 +64,47 @@ class StagedMovesTest extends StagingTestBase {
         try (Open open = new Open()) {
             assertThat(amounts(open.tx.read(open.store, "account", 4, 10))).containsExactly(5);
             events.append("unlocked", Expected.absent(), booked(6));
+        }
+    }
+
+    @Test
+    @DisplayName("T19: a load continues if its staged events move between two pages")
+    void loadSurvivesMove() throws SQLException {
+        try (Open open = new Open()) {
+            IntStream.range(0, 150).forEach(i -> open.stage("a", 1));
+            open.commitAndDie();
+        }
+        Decider<Integer, Integer, Booked> moving = Decider.of(0, (sum, amount) -> booked(amount), (sum, event) -> {
+            if (sum == 100) {
+                assertThat(all()).hasSize(150);
+            }
+            return sum + event.amount();
+        });
+        try (Open open = new Open()) {
+            assertThat(open.tx.load(open.store.aggregates(moving), "a"))
+                    .isEqualTo(new Aggregate<>(150, 150, events.position()));
+        }
+    }
+
+    @Test
+    @DisplayName("T19: an event that is staged during a load does not make the snapshot look outdated")
+    void snapshotCheckComparesTheSameEvents() throws SQLException {
+        stageAndDie("account", 1);
+        events.aggregates(Bank.ACCOUNT).saveSnapshot("account");
+        stageAndDie("account", 2);
+        try (Open writer = new Open();
+                Open open = new Open()) {
+            writer.stage("account", 4);
+            Decider<Bank.Balance, Integer, Booked> overtaken = Decider.<Bank.Balance, Integer, Booked>of(
+                            new Bank.Balance(0), (balance, amount) -> booked(amount), (balance, event) -> {
+                                assertThatNoException().isThrownBy(writer.connection::commit);
+                                return new Bank.Balance(balance.amount() + event.amount());
+                            })
+                    .withAggregateType("account", stream -> true)
+                    .withSnapshots(Bank.Balance.class, "1", 3);
+
+            assertThat(open.tx.load(open.store.aggregates(overtaken), "account").version())
+                    .isEqualTo(2);
         }
     }
 
@@ -264,10 +305,6 @@ class StagedMovesTest extends StagingTestBase {
             assertThat(open.stage("a", 1)).isOne();
             return number(open, "SELECT count(*) FROM sync_topic WHERE topic LIKE '%events%'") > 0;
         }
-    }
-
-    private static String script(String path) throws IOException {
-        return new ClassPathResource(path, JdbcSyncBackend.class).getContentAsString(StandardCharsets.UTF_8);
     }
 
     @FullBuildTest

@@ -1,5 +1,6 @@
 package io.distsync.event.internal.append;
 
+import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
@@ -24,6 +25,7 @@ import io.distsync.event.internal.read.StreamReader;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
@@ -32,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +97,7 @@ public record Stager(
             }
         }
         if (!lower.isEmpty()) {
-            prepare(() -> Fencing.raiseUnlessStale(shared, fence));
+            prepare(commit -> Fencing.addTo(commit, fence.tokens()));
         }
     }
 
@@ -138,15 +142,22 @@ public record Stager(
         }
         String cohort = CohortPointer.of(entry).cohort();
         if (staged.get(Keys.seal(cohort)).isEmpty()) {
-            prepare(() -> shared.commit(commit -> Cohort.seal(commit.expectExists(cohort), cohort)));
+            Consumer<CommitBuilder<byte[]>> seal = commit -> Cohort.seal(commit.expectExists(cohort), cohort);
+            if (area.preparesInTransaction()) {
+                var unused = RecipeMap.of(staged).commitUntraced(seal);
+            } else {
+                prepare(seal);
+            }
         }
         return new StreamReader(staged, stream).entryAt(Long.MAX_VALUE);
     }
 
     /** Whatever the outcome of a preparing commit is, the append has not happened. */
-    private static void prepare(Runnable commit) {
+    private void prepare(Consumer<CommitBuilder<byte[]>> commit) {
         try {
-            commit.run();
+            CompletableFuture<?> outcome = RecipeMap.of(shared.map()).commitOn(Runnable::run, commit);
+            area.requireConnectionFor(outcome);
+            Futures.join(outcome);
         } catch (OutcomeUnknownException e) {
             throw NotAppliedException.transientFailure("the append was not staged, because the store did not reply", e);
         }

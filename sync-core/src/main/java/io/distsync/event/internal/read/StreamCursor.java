@@ -1,6 +1,7 @@
 package io.distsync.event.internal.read;
 
 import io.distsync.SyncMap;
+import io.distsync.backend.StagingArea;
 import io.distsync.event.EventsGoneException;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Tail;
@@ -16,6 +17,7 @@ public final class StreamCursor implements Cursor {
     private long number;
     private Version position;
     private @Nullable Tail anchor;
+    private String unmovedId = "";
     private boolean atEnd;
     private boolean sawTombstone;
 
@@ -35,6 +37,12 @@ public final class StreamCursor implements Cursor {
         Tail start = anchor != null || number == 0 ? tail() : reader.entryAt(number);
         StreamReader.Page page = reader.forwards(start, number, limit);
         List<StreamReader.Slice> slices = page.slices();
+        if (isUnmoved() && !slices.isEmpty()) { // The last event may have moved since the previous page.
+            slices.get(0)
+                    .event(number)
+                    .filter(event -> event.isTrimmed() || event.id().equals(unmovedId))
+                    .ifPresent(event -> position = event.position());
+        }
         if (!position.isAbsent() && (slices.isEmpty() || !holdsPosition(slices.get(0)))) {
             throw gone(slices);
         }
@@ -51,7 +59,11 @@ public final class StreamCursor implements Cursor {
         }
         sawTombstone = slices.stream().flatMap(slice -> slice.events().stream()).anyMatch(event -> !event.isLive());
         number = last;
-        position = events.isEmpty() ? position : events.get(events.size() - 1).position();
+        if (!events.isEmpty()) {
+            StoredEvent newest = events.get(events.size() - 1);
+            position = newest.position();
+            unmovedId = isUnmoved() ? newest.id() : "";
+        }
         slices.stream().filter(this::holdsPosition).findAny().ifPresent(slice -> anchor = slice.entry());
         atEnd = !page.more() && events.size() == later.size();
         return events;
@@ -92,7 +104,12 @@ public final class StreamCursor implements Cursor {
 
     @Override
     public Version position() {
-        return position;
+        return isUnmoved() ? Version.ABSENT : position;
+    }
+
+    /** Only a transaction reads staged events before they have positions. */
+    private boolean isUnmoved() {
+        return position.epoch() == StagingArea.UNMOVED.epoch() && position.link() == StagingArea.UNMOVED.link();
     }
 
     /** A trim keeps the last trimmed entry, so a read that it has overtaken finds that entry. */
