@@ -40,7 +40,7 @@ BEGIN
     incarnation := sync_incarnation();
     SELECT s.layout, s.oldest_layout, sync_needs_grace()
             OR (SELECT min(deadline) FROM sync_entry) <= v_now OR (SELECT min(review_at) FROM sync_topic) <= v_now
-            OR (SELECT min(due_at) FROM sync_eviction) <= v_now OR EXISTS (SELECT FROM sync_staged WHERE topic || '' > '')
+            OR (SELECT min(due_at) FROM sync_eviction) <= v_now OR EXISTS (SELECT FROM sync_staged_topics())
         INTO STRICT layout, oldest_layout, needs_sweep FROM sync_store s WHERE singleton;
     SELECT array_agg(topic), array_agg(ARRAY[epoch, revision, link]), array_agg(topic) FILTER (WHERE sync_needs_use(t, v_now))
         INTO topics, heads, v_unused FROM sync_topic t WHERE topic = ANY (p_topics);

@@ -20,6 +20,58 @@ CREATE OR REPLACE FUNCTION sync_gate(p_topic text) RETURNS bigint LANGUAGE sql S
     SELECT hashtextextended(p_topic, 'sync_staged'::regclass::bigint)
 $$;
 
+-- Changes whenever sync_staged may have received the rows of other transactions than their writers, as in a restore.
+CREATE OR REPLACE FUNCTION sync_horizon_stamp() RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT hashtextextended(xmin::text, sync_incarnation()) FROM sync_staged WHERE topic = '' AND key = '');
+END $$;
+
+-- Returns at least the transactions that have visible staged rows. The horizon lets it omit the rows that have moved, which
+-- stay in the indexes while any session has an old snapshot.
+--
+-- Invariant: the writer of each row that has not moved, committed or not, is in "pending" or at least "next_writer".
+CREATE OR REPLACE FUNCTION sync_staged_writers() RETURNS bigint[] LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_writers bigint[];
+    v_writer  bigint;
+BEGIN
+    IF NOT pg_is_in_recovery() THEN -- a standby cannot read an unlogged table
+        SELECT pending, next_writer - 1 INTO v_writers, v_writer
+            FROM (SELECT * FROM sync_staged_horizon ORDER BY number DESC LIMIT 1) latest WHERE stamp = sync_horizon_stamp();
+    END IF;
+    LOOP
+        SELECT writer INTO v_writer FROM sync_staged WHERE writer > coalesce(v_writer, -1) ORDER BY writer LIMIT 1;
+        EXIT WHEN NOT FOUND;
+        v_writers := v_writers || v_writer;
+    END LOOP;
+    RETURN v_writers;
+END $$;
+
+-- Returns the lowest visible ticket of a topic, or null. It is a lower bound only within the calling statement.
+CREATE OR REPLACE FUNCTION sync_first_ticket(p_topic text) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT min(ticket) FROM unnest(sync_staged_writers()) wanted,
+        LATERAL (SELECT ticket FROM sync_staged WHERE writer = wanted AND '' || topic = p_topic ORDER BY ticket LIMIT 1) s);
+END $$;
+
+-- Replaces the horizon. One statement, and thus one snapshot, must find both the open transactions and the remaining rows.
+-- The number rises, so that a reader finds the row before its dead versions.
+CREATE OR REPLACE FUNCTION sync_advance_horizon() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    IF sync_is_frozen() OR NOT pg_try_advisory_xact_lock(sync_gate(' horizon')) THEN
+        RETURN;
+    END IF;
+    WITH previous AS (
+            DELETE FROM sync_staged_horizon WHERE number = (SELECT number FROM sync_staged_horizon ORDER BY number DESC LIMIT 1)
+            RETURNING number),
+        unfinished (id) AS (SELECT pg_snapshot_xip(pg_current_snapshot())::text::bigint UNION SELECT pg_current_xact_id()::text::bigint)
+    INSERT INTO sync_staged_horizon
+        SELECT coalesce((SELECT number + 1 FROM previous), 1000 * sync_now()), sync_horizon_stamp(),
+            pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
+            ARRAY(TABLE unfinished UNION SELECT id FROM (SELECT unnest(sync_staged_writers()) EXCEPT TABLE unfinished) ended (id),
+                LATERAL (SELECT FROM sync_staged WHERE writer = id AND '' || topic > '' LIMIT 1) s);
+END $$;
+
 -- Locks all streams for a joined transaction, and gives the nodes a second to move what has committed. If this transaction
 -- moved those rows, their readers would wait for its end.
 CREATE OR REPLACE FUNCTION sync_close_gate(p_topic text) RETURNS void LANGUAGE plpgsql AS $$
@@ -27,7 +79,7 @@ BEGIN
     PERFORM pg_advisory_xact_lock(sync_gate(p_topic));
     FOR i IN 1 .. 45 LOOP
         EXIT WHEN sync_is_frozen() OR current_setting('distsync.last_stream', true) <> ''
-            OR NOT EXISTS (SELECT FROM sync_staged WHERE topic || '' = p_topic);
+            OR sync_first_ticket(p_topic) IS NULL;
         PERFORM pg_sleep(i / 1000.0);
     END LOOP;
 END $$;
@@ -209,7 +261,8 @@ BEGIN
     PERFORM pg_advisory_xact_lock_shared(sync_gate(''));
 END $$;
 
--- Returns the staged keys of a selection. A null stands for the size and the index, which every move changes.
+-- Returns the staged keys of a selection. A null stands for the size and the index, which every move changes. A range
+-- ends with the page of the moved entries, so that it does not pass the dead rows of a whole stream.
 CREATE OR REPLACE FUNCTION sync_staged_keys(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer)
 RETURNS SETOF bytea LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -217,14 +270,19 @@ DECLARE
     v_high     bytea := coalesce(p_high, '\xff');
 BEGIN
     IF v_appended = ANY (p_keys) OR v_appended >= p_low AND v_appended < v_high OR p_low < '\x006a' AND v_high > '\x0069' THEN
-        RETURN QUERY SELECT NULL::bytea FROM sync_staged WHERE topic || '' = p_topic ORDER BY ticket LIMIT 1;
+        RETURN QUERY SELECT NULL::bytea WHERE sync_first_ticket(p_topic) IS NOT NULL;
     ELSIF p_keys IS NOT NULL THEN
         RETURN QUERY SELECT wanted FROM unnest(p_keys) wanted,
             LATERAL (SELECT FROM sync_staged WHERE topic = p_topic AND key = wanted OFFSET 0) s;
     ELSIF p_limit > 0 THEN
-        RETURN QUERY SELECT key FROM sync_staged WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY key LIMIT p_limit;
+        RETURN QUERY SELECT key FROM sync_staged WHERE topic = p_topic AND key >= p_low AND key < coalesce((
+                SELECT key FROM sync_entry WHERE topic = p_topic AND key >= p_low AND key < v_high
+                ORDER BY key OFFSET p_limit LIMIT 1), v_high)
+            ORDER BY key LIMIT p_limit;
     ELSE
-        RETURN QUERY SELECT key FROM sync_staged WHERE topic = p_topic AND key >= p_low AND key < v_high
+        RETURN QUERY SELECT key FROM sync_staged WHERE topic = p_topic AND key < v_high AND key >= coalesce((
+                SELECT key FROM sync_entry WHERE topic = p_topic AND key >= p_low AND key < v_high
+                ORDER BY key DESC OFFSET -p_limit LIMIT 1), p_low)
             ORDER BY key DESC LIMIT -p_limit;
     END IF;
 END $$;
@@ -266,7 +324,10 @@ DECLARE
     v_probe tid;
     staged  record;
 BEGIN
-    FOR staged IN SELECT ctid, parts, size FROM sync_staged WHERE topic || '' = p_topic ORDER BY ticket, part LOOP
+    FOR staged IN
+        SELECT ctid, parts, size FROM sync_staged
+        WHERE topic || '' = p_topic AND ticket >= (SELECT sync_first_ticket(p_topic)) ORDER BY ticket, part
+    LOOP
         IF v_size > 0 AND (cardinality(v_rows) + staged.parts > 254 OR v_size + staged.size > 262144) THEN
             PERFORM sync_move_rows(p_topic, v_rows);
             v_total := v_total + v_size;
@@ -299,7 +360,8 @@ END $$;
 -- out behind a large import, so it fails as for a locked head while the steps of sync_move_some continue.
 CREATE OR REPLACE FUNCTION sync_move_all(p_topic text, p_joined boolean) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
-    v_size bigint := (SELECT sum(size) FROM (SELECT size FROM sync_staged WHERE topic || '' = p_topic LIMIT 10000) backlog);
+    v_size bigint := (SELECT sum(size) FROM (SELECT size FROM sync_staged
+        WHERE topic || '' = p_topic AND ticket >= (SELECT sync_first_ticket(p_topic)) LIMIT 10000) backlog);
 BEGIN
     IF v_size > 1500000 AND NOT p_joined THEN
         RAISE lock_not_available USING MESSAGE = 'a large number of staged events is still moving';
@@ -314,19 +376,19 @@ LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM sync_begin(false, p_timeout), sync_lock_head(p_topic, 0, 0);
     more := sync_move(p_topic, 500000);
+    PERFORM sync_advance_horizon();
     SELECT ARRAY[epoch, revision, link] INTO head FROM sync_topic WHERE topic = p_topic;
 END $$;
 
--- Returns the topics with staged rows in order, with one step in the index for each.
+-- Returns the topics with staged rows in order, with one step in the index for each topic of each writer.
 CREATE OR REPLACE FUNCTION sync_staged_topics() RETURNS SETOF text LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_topic text := '';
 BEGIN
-    LOOP
-        SELECT topic INTO v_topic FROM sync_staged WHERE topic || '' > v_topic ORDER BY topic || '' LIMIT 1;
-        EXIT WHEN NOT FOUND;
-        RETURN NEXT v_topic;
-    END LOOP;
+    RETURN QUERY WITH RECURSIVE step (id, name) AS (
+            SELECT unnest(sync_staged_writers()), '' COLLATE "C"
+            UNION ALL
+            SELECT id, topic FROM step,
+                LATERAL (SELECT topic FROM sync_staged WHERE writer = id AND '' || topic > name ORDER BY '' || topic LIMIT 1) s)
+        SELECT DISTINCT name FROM step WHERE name <> '' ORDER BY name;
 END $$;
 
 -- Holds back the commits of staged appends and moves the earlier ones, so that a snapshot directly afterwards is likely to

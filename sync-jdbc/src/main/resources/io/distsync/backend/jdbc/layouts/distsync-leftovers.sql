@@ -13,6 +13,7 @@ BEGIN
         RETURN;
     END IF;
     EXECUTE replace('DROP FUNCTION IF EXISTS
+        @.sync_advance_horizon(),
         @.sync_announce_turns(text, text),
         @.sync_await_places(text[], bytea[]),
         @.sync_await_removals(text, bytea, boolean, bytea, bytea, integer, bigint, bytea, bytea, integer, integer),
@@ -31,12 +32,14 @@ BEGIN
         @.sync_end_staging(),
         @.sync_epoch_floor(),
         @.sync_expire_and_read(text, bytea[], bytea, bytea, integer, boolean, integer),
+        @.sync_first_ticket(text),
         @.sync_gate(text),
         @.sync_guard_streams(text, text, bytea[], bigint[], boolean),
         @.sync_has_events(text),
         @.sync_head_reply(text, integer, bigint, bigint, bigint),
         @.sync_heartbeat(text[]),
         @.sync_history(text, bigint, integer, integer),
+        @.sync_horizon_stamp(),
         @.sync_incarnation(),
         @.sync_initialize(),
         @.sync_is_frozen(),
@@ -82,6 +85,7 @@ BEGIN
         @.sync_stage(text, bigint, bytea[], bytea[], text, bytea[], bigint[], bytea, bigint),
         @.sync_staged_keys(text, bytea[], bytea, bytea, integer),
         @.sync_staged_topics(),
+        @.sync_staged_writers(),
         @.sync_start_staging(),
         @.sync_store_eviction(bigint, text, bytea[], integer),
         @.sync_store_fence(text, bytea, bigint, bigint, bigint),
