@@ -11,7 +11,10 @@ import org.slf4j.LoggerFactory;
 final class Migration {
 
     private static final Logger log = LoggerFactory.getLogger(Migration.class);
+    /** Doubles with each failure, because an attempt that waits for a table delays the calls to that table. */
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    private static final int MAX_DOUBLINGS = 6;
 
     private final Database database;
     private final Workers workers;
@@ -43,7 +46,7 @@ final class Migration {
         // If an earlier layout returns, a dump is being restored, and the node must not interfere.
         mayRun &= database.layout() < PostgresSchema.LAYOUT;
         if (mayRun && attempt.isDone() && System.nanoTime() - nextAttemptNanos >= 0) {
-            nextAttemptNanos = System.nanoTime() + RETRY_AFTER.toNanos();
+            nextAttemptNanos = System.nanoTime() + (RETRY_AFTER.toNanos() << Math.min(failures, MAX_DOUBLINGS));
             attempt = workers.submit("the migration", Workers.Effect.NONE, Dialect::migrate)
                     .thenAccept(database::setLayout)
                     .exceptionally(failure -> {
