@@ -155,9 +155,7 @@ public record Stager(
     /** Whatever the outcome of a preparing commit is, the append has not happened. */
     private void prepare(Consumer<CommitBuilder<byte[]>> commit) {
         try {
-            // The caller may occupy the service's only dispatch thread, and this topic runs no function of the
-            // application.
-            CompletableFuture<?> outcome = RecipeMap.of(shared.map()).commitOn(Runnable::run, commit);
+            CompletableFuture<?> outcome = shared.map().commitAsync(commit);
             area.requireConnectionFor(outcome);
             Futures.join(outcome);
         } catch (OutcomeUnknownException e) {
