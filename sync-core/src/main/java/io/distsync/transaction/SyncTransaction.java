@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  *
  * <p><b>Locks.</b> {@link #stage} locks one stream, and any other write its whole topic or event store,
  * until the transaction ends. Other writers wait. A reader waits only for staged events that cannot enter a locked event store.
- * A read locks nothing, unless it must expire an overdue entry or includes events that this transaction has staged.
+ * A read locks nothing, unless it must expire an overdue entry or needs the positions of events that this transaction has staged.
  * Write rows first and topics last, and {@link #lock} several topics together.
  *
  * <p><b>Failures.</b> Each call is atomic, and nothing is retried. A refusal, such as a stale token, a wrong version or an
@@ -94,7 +94,8 @@ public interface SyncTransaction {
      *
      * <p>A newer holder of the expectation's {@linkplain Expected#withFence fence} waits for this transaction. The fence may stay
      * raised after a rollback. Reading the staged events in the same transaction needs their positions, so it locks the whole event
-     * store; {@link #version} does not. A store that cannot stage, such as that of a test, performs an {@link #append}.
+     * store; {@link #version} does not, nor does {@link #load} at {@code READ COMMITTED}. A store that cannot stage, such as that of a test,
+     * performs an {@link #append}.
      *
      * @return the version of the stream after these events
      * @throws IllegalStateException if this transaction has staged with an older token of the same fence
@@ -137,7 +138,7 @@ public interface SyncTransaction {
     long version(EventStore<?> store, String stream);
 
     /**
-     * Returns the current state of a stream, as {@link Aggregates#load} does. The position is absent if another transaction has
+     * Returns the current state of a stream, as {@link Aggregates#load} does. The position is absent if a transaction has
      * {@linkplain #stage staged} the last event, and that event has no position yet.
      */
     <S> Aggregate<S> load(Aggregates<S, ?, ?> aggregates, String stream);

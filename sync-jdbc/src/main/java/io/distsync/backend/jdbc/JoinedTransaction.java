@@ -93,15 +93,20 @@ final class JoinedTransaction implements BackendTransaction {
 
     @Override
     public Page read(String topic, Selection selection) {
-        return read(topic, selection, staged -> moved(stored(topic), staged));
+        String stored = stored(topic);
+        return read(topic, selection, staged -> hasStaged(stored, selection) ? null : moved(stored, staged));
     }
 
+    /** An outdated snapshot can lack the entries before those that this transaction has staged. Only a locking read detects that. */
     @Override
     public Page readWithoutMoving(String topic, Selection selection) {
-        return read(topic, selection, JoinedTransaction::unmoved);
+        String stored = stored(topic);
+        JoinedStaging area = areas.get(stored);
+        boolean mayBeOutdated = area != null && !area.seesLatest();
+        return read(topic, selection, staged -> mayBeOutdated && hasStaged(stored, selection) ? null : unmoved(staged));
     }
 
-    /** The function gives versions to the entries that other transactions have staged, or returns {@code null} if it cannot. */
+    /** The function gives versions to the staged entries, or returns {@code null} if it cannot. */
     private Page read(String topic, Selection selection, Function<Map<String, Payload>, @Nullable Page> versions) {
         String stored = stored(topic);
         requireNonNull(selection, "selection");
@@ -109,7 +114,7 @@ final class JoinedTransaction implements BackendTransaction {
             Dialect.Read read = dialect.read(connection, stored, selection, true);
             Page page = read.page();
             if (page != null && !read.staged().isEmpty()) {
-                Page staged = hasWritten(stored, selection) ? null : versions.apply(read.staged());
+                Page staged = !hasLayoutTwo || locked.contains(stored) ? null : versions.apply(read.staged());
                 page = staged == null ? null : merge(page, staged, selection);
             }
             return page == null ? lockAndRead(stored, selection) : page;
@@ -143,11 +148,9 @@ final class JoinedTransaction implements BackendTransaction {
         return new Page(merged.head(), merged.entries(), merged.more() || page.more());
     }
 
-    private boolean hasWritten(String stored, Selection selection) {
+    private boolean hasStaged(String stored, Selection selection) {
         JoinedStaging area = areas.get(stored);
-        return !hasLayoutTwo
-                || locked.contains(stored)
-                || (area != null && area.refresh().hasStaged(selection));
+        return area != null && area.refresh().hasStaged(selection);
     }
 
     private Page lockAndRead(String stored, Selection selection) throws SQLException {

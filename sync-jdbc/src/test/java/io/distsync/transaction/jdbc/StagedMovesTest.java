@@ -87,6 +87,28 @@ class StagedMovesTest extends StagingTestBase {
     }
 
     @Test
+    @DisplayName("T17: several commands on one stream do not lock the event store")
+    void loadOfOwnStagedEventsLocksNothing() throws SQLException {
+        events.append("account", Expected.absent(), booked(1));
+        try (Open open = new Open()) {
+            open.stage("account", 2);
+            open.run("SAVEPOINT undone");
+            open.stage("account", 8);
+            open.run("ROLLBACK TO undone");
+
+            var account = open.tx.load(open.store.aggregates(Bank.ACCOUNT), "account");
+            open.tx.stage(open.store, "account", Expected.version(account.version()), booked(4));
+
+            server.execute(
+                    database, "SELECT FROM sync_topic WHERE topic = 'shop|events:" + name + "' FOR UPDATE NOWAIT");
+            assertThat(account.state().amount()).isEqualTo(3);
+            events.append("other", Expected.absent(), booked(0));
+            open.commitAndDie();
+        }
+        assertThat(all()).containsExactly(1, 0, 2, 4);
+    }
+
+    @Test
     @DisplayName("T19: an event that is staged during a load does not make the snapshot look outdated")
     void snapshotCheckComparesTheSameEvents() throws SQLException {
         stageAndDie("account", 1);
