@@ -44,7 +44,8 @@ final class ImportRun {
                     differences == 0
                             ? "topic '" + topic + "' already has every entry of the backup that has not expired"
                             : "this action would change nothing; the entries that differ from the backup ("
-                                    + differences + ") need the action overwrite");
+                                    + differences
+                                    + ") need the action overwrite, unless they are counters that are already higher");
         }
         new StoreAccess(store.backend(), store.replyTimeout()).requireRoom(topic);
         try {
