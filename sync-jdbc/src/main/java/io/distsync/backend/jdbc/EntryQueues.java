@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The waits and the commits in the queues of locks and semaphores (ADR 0064). A topic is known as such a queue once an entry of this
- * node has waited in it. Its commits then send a notice only if a waiter may depend on one. Thread-safe.
+ * The waits and the commits in the queues of locks and semaphores (ADR 0064). A topic counts as such a queue if this node's latest
+ * waiter in it could wait in the server. Its commits then send a notice only if a waiter may depend on one. Thread-safe.
  */
 final class EntryQueues {
 
@@ -42,10 +42,14 @@ final class EntryQueues {
         if (queues.size() >= MAX_QUEUES) {
             queues.clear();
         }
-        queues.add(stored);
-        return waits.trySubmit(
-                        (dialect, connection) -> dialect.places().awaitRemovals(connection, stored, entry, MAX_WAIT))
-                .map(reply -> reply.exceptionally(failure -> Optional.empty()));
+        Optional<CompletableFuture<Optional<Page>>> wait = waits.trySubmit(
+                (dialect, connection) -> dialect.places().awaitRemovals(connection, stored, entry, MAX_WAIT));
+        if (wait.isPresent()) {
+            queues.add(stored);
+        } else {
+            queues.remove(stored); // Subscribers skip the commits of other keys only while no notice is missing.
+        }
+        return wait.map(reply -> reply.exceptionally(failure -> Optional.empty()));
     }
 
     /** Returns whether the commit only adds and removes the entries of a known queue. */

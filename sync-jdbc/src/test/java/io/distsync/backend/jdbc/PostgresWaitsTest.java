@@ -237,6 +237,7 @@ class PostgresWaitsTest {
             nodes.proxy.reset();
             contend(fleet, 20);
             assertThat(nodes.proxy.traffic().calls(".sync_await_")).isZero();
+            assertThat(nodes.proxy.traffic().calls(".sync_release_entries")).isZero();
             assertThat(nodes.proxy.connections()).isEqualTo(4);
         });
     }
