@@ -23,6 +23,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourcePage;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.admin.StaleActionException;
 import io.distsync.backend.LeaseRule;
 import io.distsync.event.AppendResult;
 import io.distsync.event.EventsGoneException;
@@ -102,12 +107,17 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> EVENT_VALUES =
             belongToAnyOf(Expected.class, AppendResult.class, WrongVersionException.class, EventsGoneException.class);
 
+    /** The values and exceptions that the parts of an inventory take, return and throw. */
+    private static final DescribedPredicate<JavaClass> INVENTORY_VALUES = belongToAnyOf(
+            Action.class, Resource.class, ResourcePage.class, ResourceQuery.class, StaleActionException.class);
+
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().assignedFrom(new OneSlicePerPackage())
             .should()
             .beFreeOfCycles()
             .ignoreDependency(FACADES, resideInAnyPackage(ENGINE))
             .ignoreDependency(resideInAPackage(EVENT_API + ".internal.*"), EVENT_VALUES)
+            .ignoreDependency(resideInAPackage("io.distsync.internal.recipe.inventory"), INVENTORY_VALUES)
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 

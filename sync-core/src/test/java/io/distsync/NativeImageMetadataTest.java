@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
-import io.distsync.internal.node.StoredNode;
+import io.distsync.internal.recipe.node.StoredNode;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.SlowTest;
@@ -106,26 +106,26 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.codec.ValueComparison java.lang.reflect.Field.getName",
                         "io.distsync.internal.codec.ValueComparison java.lang.reflect.Field.getType",
                         // Cache keys and values, which each application must register itself.
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.Class.getClassLoader",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.Class.getMethod",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.ClassLoader.getPlatformClassLoader",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.reflect.Array.newInstance",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.reflect.Field.get",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.reflect.Field.getModifiers",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.reflect.Field.getName",
-                        "io.distsync.internal.cache.KeyAndValueFields java.lang.reflect.Field.getType",
-                        "io.distsync.internal.cache.KeyAndValueFields$1 java.lang.Class.getDeclaredFields",
-                        "io.distsync.internal.cache.KeyAndValueFields$1 java.lang.reflect.Field.getModifiers",
-                        "io.distsync.internal.cache.KeyAndValueFields$1 java.lang.reflect.Field.getName",
-                        "io.distsync.internal.cache.AccessOrder$Unwrapper java.io.ObjectOutputStream.<init>",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.Class.getDeclaredClasses",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.Class.getDeclaredFields",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.Class.getEnclosingClass",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.reflect.Field.getDeclaringClass",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.reflect.Field.getGenericType",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.reflect.Field.getModifiers",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.reflect.Field.getName",
-                        "io.distsync.internal.cache.ConstantSearch java.lang.reflect.Field.getType",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.Class.getClassLoader",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.Class.getMethod",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.ClassLoader.getPlatformClassLoader",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.reflect.Array.newInstance",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.reflect.Field.get",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.reflect.Field.getModifiers",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.reflect.Field.getName",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields java.lang.reflect.Field.getType",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields$1 java.lang.Class.getDeclaredFields",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields$1 java.lang.reflect.Field.getModifiers",
+                        "io.distsync.internal.recipe.cache.KeyAndValueFields$1 java.lang.reflect.Field.getName",
+                        "io.distsync.internal.recipe.cache.AccessOrder$Unwrapper java.io.ObjectOutputStream.<init>",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.Class.getDeclaredClasses",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.Class.getDeclaredFields",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.Class.getEnclosingClass",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.reflect.Field.getDeclaringClass",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.reflect.Field.getGenericType",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.reflect.Field.getModifiers",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.reflect.Field.getName",
+                        "io.distsync.internal.recipe.cache.ConstantSearch java.lang.reflect.Field.getType",
                         "io.distsync.cache.internal.key.KeyAnalysis java.lang.Class.getDeclaredConstructors",
                         "io.distsync.cache.internal.key.Protobuf java.lang.Class.forName",
                         "io.distsync.cache.internal.key.Protobuf java.lang.Class.getClassLoader",

@@ -4,7 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.TopicDetails;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;

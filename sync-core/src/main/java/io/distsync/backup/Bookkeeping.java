@@ -3,7 +3,7 @@ package io.distsync.backup;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Selection;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;

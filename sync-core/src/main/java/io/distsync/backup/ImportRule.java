@@ -4,8 +4,8 @@ import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Payload;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.CounterGuard;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.inventory.CounterGuard;
 import io.distsync.version.Version;
 import java.util.Locale;
 

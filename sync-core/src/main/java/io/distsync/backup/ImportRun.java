@@ -4,7 +4,7 @@ import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.util.Set;

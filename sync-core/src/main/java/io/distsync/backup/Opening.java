@@ -6,7 +6,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

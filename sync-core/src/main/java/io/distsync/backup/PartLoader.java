@@ -7,7 +7,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicPart;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.distsync.backup;
 
 import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.Entry;
-import io.distsync.internal.admin.Cursors;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.Cursors;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;

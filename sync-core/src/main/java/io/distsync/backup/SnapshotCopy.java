@@ -6,7 +6,7 @@ import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import org.jspecify.annotations.Nullable;
 

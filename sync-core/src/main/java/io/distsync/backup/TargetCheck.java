@@ -5,7 +5,7 @@ import io.distsync.backend.FenceListing;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.version.Limits;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.distsync.cache;
 
-import io.distsync.internal.cache.PinnedKey;
+import io.distsync.internal.recipe.cache.PinnedKey;
 import java.util.concurrent.CompletableFuture;
 
 /** Pins a key by encoding it at once. */

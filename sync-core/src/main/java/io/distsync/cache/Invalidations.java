@@ -4,7 +4,7 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Payload;
-import io.distsync.internal.cache.InvalidationMessages;
+import io.distsync.internal.recipe.cache.InvalidationMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +104,7 @@ final class Invalidations {
                 }));
     }
 
-    /** Implements {@link io.distsync.internal.cache.DeferrableCache#invalidationsOf}. */
+    /** Implements {@link io.distsync.internal.recipe.cache.DeferrableCache#invalidationsOf}. */
     List<Payload> messages(List<String> ids) {
         if (!(store instanceof InvalidationMessages topic)) {
             return List.of();

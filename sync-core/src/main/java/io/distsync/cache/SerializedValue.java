@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
-import io.distsync.internal.cache.ConstantSearch;
-import io.distsync.internal.cache.KeyAndValueFields;
+import io.distsync.internal.recipe.cache.ConstantSearch;
+import io.distsync.internal.recipe.cache.KeyAndValueFields;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

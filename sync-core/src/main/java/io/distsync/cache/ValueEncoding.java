@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
-import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.recipe.cache.CacheFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.distsync.cache;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.distsync.internal.cache.AccessOrder;
-import io.distsync.internal.cache.ConstantSearch;
-import io.distsync.internal.cache.KeyAndValueFields;
+import io.distsync.internal.recipe.cache.AccessOrder;
+import io.distsync.internal.recipe.cache.ConstantSearch;
+import io.distsync.internal.recipe.cache.KeyAndValueFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.Arrays;

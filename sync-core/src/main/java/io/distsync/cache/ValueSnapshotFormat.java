@@ -1,8 +1,8 @@
 package io.distsync.cache;
 
 import io.distsync.cache.internal.key.Protobuf;
-import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.recipe.cache.CacheFormat;
 import io.distsync.internal.value.Mutability;
 import java.util.Collection;
 import java.util.Map;

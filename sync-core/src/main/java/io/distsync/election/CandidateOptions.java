@@ -1,7 +1,7 @@
 package io.distsync.election;
 
-import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.Objects;

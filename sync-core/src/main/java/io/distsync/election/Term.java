@@ -1,7 +1,7 @@
 package io.distsync.election;
 
-import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;

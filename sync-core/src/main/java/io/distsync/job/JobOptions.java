@@ -1,6 +1,6 @@
 package io.distsync.job;
 
-import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import java.time.Duration;
 import java.util.Optional;
 

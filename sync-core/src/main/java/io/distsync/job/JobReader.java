@@ -5,7 +5,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.codec.Codec;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.distsync.lock;
 
-import io.distsync.internal.queue.HoldHandle;
+import io.distsync.internal.recipe.queue.HoldHandle;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;

@@ -1,6 +1,6 @@
 package io.distsync.lock;
 
-import io.distsync.internal.queue.HoldOptions;
+import io.distsync.internal.recipe.queue.HoldOptions;
 import java.time.Duration;
 
 /** The lease length, maximum hold and mode (exclusive or shared) of a lock. Instances are immutable. */

@@ -1,7 +1,7 @@
 package io.distsync.semaphore;
 
 import io.distsync.internal.message.Text;
-import io.distsync.internal.queue.HoldHandle;
+import io.distsync.internal.recipe.queue.HoldHandle;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import java.time.Duration;

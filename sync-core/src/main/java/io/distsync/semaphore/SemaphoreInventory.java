@@ -5,12 +5,12 @@ import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
-import io.distsync.internal.inventory.NamedTopics;
-import io.distsync.internal.inventory.Parts;
-import io.distsync.internal.inventory.TopicContents;
-import io.distsync.internal.queue.Contender;
-import io.distsync.internal.queue.LeaseQueues;
-import io.distsync.internal.queue.StoredQueue;
+import io.distsync.internal.recipe.inventory.NamedTopics;
+import io.distsync.internal.recipe.inventory.Parts;
+import io.distsync.internal.recipe.inventory.TopicContents;
+import io.distsync.internal.recipe.queue.Contender;
+import io.distsync.internal.recipe.queue.LeaseQueues;
+import io.distsync.internal.recipe.queue.StoredQueue;
 import java.util.Optional;
 
 /** The semaphores, including those whose permits are all free. */

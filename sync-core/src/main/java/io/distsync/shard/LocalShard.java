@@ -1,10 +1,10 @@
 package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
-import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.OwnershipRule.Ownership;

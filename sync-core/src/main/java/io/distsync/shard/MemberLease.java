@@ -1,7 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.distsync.shard;
 
 import io.distsync.Topic;
-import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -13,7 +13,7 @@ import com.sun.management.ThreadMXBean;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.internal.cache.CacheFormat;
+import io.distsync.internal.recipe.cache.CacheFormat;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.tier.SlowTest;

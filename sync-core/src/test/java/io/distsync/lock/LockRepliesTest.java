@@ -12,7 +12,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.OutcomeUnknownException;
-import io.distsync.internal.queue.Contender;
+import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import java.time.Duration;

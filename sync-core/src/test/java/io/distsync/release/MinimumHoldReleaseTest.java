@@ -11,7 +11,7 @@ import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;

@@ -20,7 +20,7 @@ import io.distsync.backend.faults.ObservedTurns;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.version.Version;

@@ -11,7 +11,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.election.SyncElections;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;

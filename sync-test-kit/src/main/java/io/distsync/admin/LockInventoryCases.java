@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
-import io.distsync.internal.admin.StoreAccess;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.inventory.StoreAccess;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;

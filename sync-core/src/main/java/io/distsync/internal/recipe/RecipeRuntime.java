@@ -1,8 +1,8 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.SyncService;
-import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

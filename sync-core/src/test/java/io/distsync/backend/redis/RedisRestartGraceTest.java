@@ -15,7 +15,7 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphore;

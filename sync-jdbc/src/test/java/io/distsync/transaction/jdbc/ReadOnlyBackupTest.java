@@ -15,7 +15,7 @@ import io.distsync.backup.RestoreOptions;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.admin.LossWatch;
+import io.distsync.internal.recipe.inventory.LossWatch;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.LeaseOptions;
 import io.distsync.SyncService;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;

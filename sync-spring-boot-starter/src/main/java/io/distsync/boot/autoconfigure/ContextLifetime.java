@@ -8,7 +8,7 @@ import io.distsync.boot.internal.ShutdownTimes;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.node.NodeEntry;
+import io.distsync.internal.recipe.node.NodeEntry;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.Map;

@@ -21,7 +21,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.MapReadModel;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;

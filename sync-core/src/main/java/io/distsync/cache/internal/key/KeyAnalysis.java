@@ -1,6 +1,6 @@
 package io.distsync.cache.internal.key;
 
-import io.distsync.internal.cache.KeyAndValueFields;
+import io.distsync.internal.recipe.cache.KeyAndValueFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

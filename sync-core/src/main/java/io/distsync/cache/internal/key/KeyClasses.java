@@ -1,8 +1,8 @@
 package io.distsync.cache.internal.key;
 
-import io.distsync.internal.cache.KeyAndValueFields;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.cache.KeyAndValueFields;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package io.distsync.cache.internal.key;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.distsync.internal.cache.KeyAndValueFields;
+import io.distsync.internal.recipe.cache.KeyAndValueFields;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;

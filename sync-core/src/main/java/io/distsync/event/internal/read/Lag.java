@@ -8,7 +8,7 @@ import io.distsync.backend.Selection;
 import io.distsync.event.internal.format.Chunk;
 import io.distsync.event.internal.format.IndexItem;
 import io.distsync.event.internal.format.Keys;
-import io.distsync.internal.admin.StoreAccess;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 

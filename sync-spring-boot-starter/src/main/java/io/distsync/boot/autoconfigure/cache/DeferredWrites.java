@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.SyncCache;
-import io.distsync.internal.cache.DeferrableCache;
-import io.distsync.internal.cache.PinnedKey;
+import io.distsync.internal.recipe.cache.DeferrableCache;
+import io.distsync.internal.recipe.cache.PinnedKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

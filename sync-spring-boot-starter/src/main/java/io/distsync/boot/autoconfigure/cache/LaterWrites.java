@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.SyncCache;
-import io.distsync.internal.cache.DeferrableCache;
-import io.distsync.internal.cache.PinnedKey;
+import io.distsync.internal.recipe.cache.DeferrableCache;
+import io.distsync.internal.recipe.cache.PinnedKey;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
-import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.recipe.cache.DeferrableCache;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.Payload;
-import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.recipe.cache.DeferrableCache;
 import io.distsync.internal.service.TopicCacheStore;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.internal.cache.DeferrableCache;
-import io.distsync.internal.cache.PinnedKey;
+import io.distsync.internal.recipe.cache.DeferrableCache;
+import io.distsync.internal.recipe.cache.PinnedKey;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
 import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.node.StoredNode;
+import io.distsync.internal.recipe.node.StoredNode;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

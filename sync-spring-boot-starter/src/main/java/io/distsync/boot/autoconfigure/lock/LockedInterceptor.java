@@ -5,7 +5,7 @@ import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.message.Text;
-import io.distsync.internal.queue.HoldHandle;
+import io.distsync.internal.recipe.queue.HoldHandle;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockNotAcquiredException;

@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.LockGrant;
 import java.time.Duration;
 import java.util.Optional;

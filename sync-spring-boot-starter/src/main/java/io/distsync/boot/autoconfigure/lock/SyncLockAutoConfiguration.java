@@ -8,7 +8,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.method.AnnotationCheck;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
 import org.springframework.beans.factory.ObjectProvider;

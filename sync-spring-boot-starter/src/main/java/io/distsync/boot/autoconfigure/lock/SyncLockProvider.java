@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.lock;
 
-import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.error.NotAppliedException;
-import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;

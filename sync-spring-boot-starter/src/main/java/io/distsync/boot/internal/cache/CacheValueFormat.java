@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.error.UndecodableStateException;
-import io.distsync.internal.cache.CacheFormat;
+import io.distsync.internal.recipe.cache.CacheFormat;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
 import tools.jackson.core.JsonGenerator;

@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.cache;
 
-import io.distsync.internal.cache.AccessOrder;
+import io.distsync.internal.recipe.cache.AccessOrder;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

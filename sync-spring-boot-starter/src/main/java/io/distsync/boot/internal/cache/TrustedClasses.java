@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.cache;
 
-import io.distsync.internal.cache.ConstantSearch;
+import io.distsync.internal.recipe.cache.ConstantSearch;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;

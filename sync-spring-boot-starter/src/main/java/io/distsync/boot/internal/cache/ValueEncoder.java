@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.cache;
 
-import io.distsync.internal.cache.ConstantSearch;
+import io.distsync.internal.recipe.cache.ConstantSearch;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -16,7 +16,7 @@ import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
-import io.distsync.internal.admin.LossWatch;
+import io.distsync.internal.recipe.inventory.LossWatch;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

@@ -10,7 +10,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.internal.queue.Contender;
+import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;

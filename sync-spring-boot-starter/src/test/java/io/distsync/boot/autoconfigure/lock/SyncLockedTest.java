@@ -15,7 +15,7 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.error.NotAppliedException;
-import io.distsync.internal.queue.MinimumHoldMarkers;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lock.LockGrant;

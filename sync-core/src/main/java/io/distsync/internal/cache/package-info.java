@@ -1,5 +1,0 @@
-/** The parts of the near cache that the Spring Boot starter also uses. */
-@NullMarked
-package io.distsync.internal.cache;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The entries through which running nodes appear in the inventory. */
-@NullMarked
-package io.distsync.internal.node;
-
-import org.jspecify.annotations.NullMarked;
