@@ -67,6 +67,7 @@ class LifecycleConfiguration {
     }
 
     @Bean
+    @Lazy
     StatusSection syncStartupSection(Readiness readiness) {
         return new StartupSection(readiness);
     }

@@ -22,10 +22,11 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Configures locks, semaphores, counters, elections and the registry. A recipe starts no thread until its first use.
+ * Configures locks, semaphores, counters, elections and the registry. A recipe is created when the application asks for it.
  * Recipes close before the service, so they can still release their entries in the store.
  */
 @Configuration(proxyBeanMethods = false)
+@Lazy
 class RecipeConfiguration {
 
     @Bean
@@ -94,13 +95,11 @@ class RecipeConfiguration {
     // An application may define several beans of a recipe. The inventory then covers the default prefix.
 
     @Bean
-    @Lazy
     ResourceKind syncLockInventory(ActiveService active, ObjectProvider<SyncLocks> locks) {
         return locks.getIfUnique(() -> SyncLocks.using(active.service())).inventory();
     }
 
     @Bean
-    @Lazy
     ResourceKind syncSemaphoreInventory(ActiveService active, ObjectProvider<SyncSemaphores> semaphores) {
         return semaphores
                 .getIfUnique(() -> SyncSemaphores.using(active.service()))
@@ -108,7 +107,6 @@ class RecipeConfiguration {
     }
 
     @Bean
-    @Lazy
     ResourceKind syncElectionInventory(ActiveService active, ObjectProvider<SyncElections> elections) {
         return elections
                 .getIfUnique(() -> SyncElections.using(active.service()))
@@ -116,7 +114,6 @@ class RecipeConfiguration {
     }
 
     @Bean
-    @Lazy
     ResourceKind syncInstanceInventory(ActiveService active, ObjectProvider<SyncRegistry> registry) {
         return registry.getIfUnique(() -> SyncRegistry.using(active.service())).inventory();
     }

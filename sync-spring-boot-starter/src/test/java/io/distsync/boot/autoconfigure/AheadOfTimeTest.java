@@ -50,6 +50,22 @@ class AheadOfTimeTest {
     static void process() throws Exception {
         process(AheadOfTimeApplication.class);
         process(DeclaringApplication.class);
+        process(LateUseApplication.class);
+    }
+
+    @Test
+    void recipesAreCreatedOnFirstUseAndCanBeReplaced() throws Exception {
+        List<?> singletons = (List<?>) call(LateUseApplication.class, "singletons");
+        Object[] recipes = {"syncJobs", "syncElections", "syncSemaphores", "syncShards"};
+
+        assertThat(singletons.get(0))
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
+                .doesNotContain(recipes);
+        assertThat(singletons.get(1))
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
+                .contains(recipes)
+                .contains("ownCounters")
+                .doesNotContain("syncCounters");
     }
 
     @Test

@@ -45,13 +45,12 @@ import org.springframework.core.env.Environment;
 /** Auto-configuration for {@link SyncAdmin}, with every {@link ResourceKind} bean, and for the endpoint {@code syncadmin}. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(ActiveService.class)
+@Lazy
 public final class SyncAdminAutoConfiguration {
 
     private static final String IMPORT_DIRECTORY = "sync.restore.directory";
 
-    /** This bean and the kinds that validate no setting are lazy, because they only answer an operator's requests. */
     @Bean
-    @Lazy
     @ConditionalOnMissingBean
     SyncAdmin syncAdmin(ActiveService active, ObjectProvider<ResourceKind> kinds, Environment environment) {
         return SyncAdmin.create(active.service(), kinds.orderedStream().toList(), ProcessName.of(environment));
@@ -59,7 +58,8 @@ public final class SyncAdminAutoConfiguration {
 
     /** Creates the admin at startup if a kind may come from the application, so that a duplicate name fails the start. */
     @Bean
-    SmartInitializingSingleton syncResourceKindCheck(ConfigurableListableBeanFactory beans) {
+    @Lazy(false)
+    static SmartInitializingSingleton syncResourceKindCheck(ConfigurableListableBeanFactory beans) {
         return () -> {
             for (String kind : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ResourceKind.class)) {
                 boolean isUnusedDefault = kind.matches("sync.+Inventory") && !beans.containsSingleton(kind);
@@ -71,31 +71,30 @@ public final class SyncAdminAutoConfiguration {
     }
 
     @Bean
-    LossStatusSection syncLossSection(ActiveService active, Environment environment) {
+    @Lazy(false)
+    static LossStatusSection syncLossSection(ActiveService active, Environment environment) {
         return new LossStatusSection(active.service(), ProcessName.of(environment));
     }
 
     @Bean
-    @Lazy
     ResourceKind syncLossInventory(LossStatusSection section) {
         return new LossInventory(section::watch);
     }
 
     @Bean
-    @Lazy
     ResourceKind syncNodeInventory(ActiveService active) {
         return new NodeInventory(active.service());
     }
 
     @Bean
-    @Lazy
     ResourceKind syncTopicInventory(ActiveService active, ApplicationContext context) {
         return TopicInventory.of(active.service(), new DeclaredTypes(context));
     }
 
     @Bean
     @ConditionalOnProperty(IMPORT_DIRECTORY)
-    ResourceKind syncImportInventory(ActiveService active, SyncBackups backups, ApplicationContext context) {
+    @Lazy(false)
+    static ResourceKind syncImportInventory(ActiveService active, SyncBackups backups, ApplicationContext context) {
         String directory = context.getEnvironment().getRequiredProperty(IMPORT_DIRECTORY);
         if (directory.isBlank()) {
             throw new InvalidSyncPropertyException(IMPORT_DIRECTORY, directory, "must be a path");
@@ -109,7 +108,6 @@ public final class SyncAdminAutoConfiguration {
 
     /** It is declared here, because the auto-configuration for events applies only on a node with an event store. */
     @Bean
-    @Lazy
     @ConditionalOnSingleCandidate(SyncElections.class)
     ResourceKind syncProjectionInventory(
             ActiveService active, SyncElections elections, ObjectProvider<EventStore<?>> stores) {

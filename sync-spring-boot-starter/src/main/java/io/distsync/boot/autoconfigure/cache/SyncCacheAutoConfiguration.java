@@ -6,6 +6,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /** Auto-configuration for {@link SyncCaches} and for a {@link CacheManager} that uses them. */
@@ -19,4 +20,5 @@ import org.springframework.core.Ordered;
     CacheMetersConfiguration.class,
     MissingCaffeineConfiguration.class
 })
+@Lazy
 public final class SyncCacheAutoConfiguration {}

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -36,7 +37,7 @@ final class Leaderships implements SmartLifecycle, Ownership.Source {
     static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 256;
 
     private final AnnotatedMethods<LeaderOnly, LeaderMethod> methods;
-    private final SyncElections elections;
+    private final Supplier<SyncElections> elections;
     private final Duration timeout;
     private final ApplicationEventPublisher events;
     private final Map<String, Participation> participations = new ConcurrentHashMap<>();
@@ -60,7 +61,7 @@ final class Leaderships implements SmartLifecycle, Ownership.Source {
      */
     Leaderships(
             AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
-            SyncElections elections,
+            Supplier<SyncElections> elections,
             Duration timeout,
             ApplicationEventPublisher events,
             @Nullable Leaderships parent) {
@@ -105,10 +106,11 @@ final class Leaderships implements SmartLifecycle, Ownership.Source {
     @Nullable
     Participation ensureJoined(String election) {
         if (running && participation(election) == null) {
+            SyncElections recipe = elections.get(); // This can create beans, so it runs without the monitor.
             synchronized (this) {
                 if (running) {
                     return participations.computeIfAbsent(
-                            election, it -> Participation.join(elections, it, events, this::onElected));
+                            election, it -> Participation.join(recipe, it, events, this::onElected));
                 }
             }
         }

@@ -5,9 +5,11 @@ import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
+import io.distsync.boot.internal.annotation.AnnotationSupport;
+import io.distsync.boot.internal.annotation.MethodAdvice;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.SyncElections;
@@ -21,13 +23,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link LeaderOnly} methods. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(SyncElections.class)
-@Import(MissedCalls.class)
+@Import({AnnotationPostProcessor.class, MissedCalls.class})
+@Lazy
 public final class SyncElectionAutoConfiguration {
 
     @Bean
@@ -52,9 +55,10 @@ public final class SyncElectionAutoConfiguration {
     }
 
     @Bean
-    Leaderships syncLeaderships(
+    @Lazy(false)
+    static Leaderships syncLeaderships(
             AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
-            SyncElections elections,
+            ObjectProvider<SyncElections> elections,
             SyncService service,
             ObjectProvider<ActiveService> active,
             ApplicationEventPublisher events,
@@ -62,7 +66,7 @@ public final class SyncElectionAutoConfiguration {
         BeanFactory parent = beans.getParentBeanFactory();
         return new Leaderships(
                 methods,
-                elections,
+                elections::getObject,
                 ActiveService.of(active, service).timeout(),
                 events,
                 parent == null
@@ -76,25 +80,13 @@ public final class SyncElectionAutoConfiguration {
     }
 
     @Bean
-    LeaderInterceptor syncLeaderInterceptor(
-            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, Leaderships leaderships, MissedCalls missedCalls) {
-        return new LeaderInterceptor(methods, leaderships, missedCalls);
-    }
-
-    /**
-     * Adds the leadership check outside the lock advice. Post-processors are created before other beans, so the
-     * interceptor is looked up lazily.
-     */
-    @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncLeaderPostProcessor(
-            AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
-            ObjectProvider<LeaderInterceptor> interceptor,
-            Environment environment) {
-        return new AnnotatedMethodPostProcessor(
+    static AnnotationSupport syncLeaderSupport(
+            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, ConfigurableBeanFactory beans) {
+        return new MethodAdvice<>(
                 methods,
-                call -> interceptor.getObject().invoke(call),
-                AnnotatedMethodPostProcessor.LOCKS + 1,
-                environment);
+                () -> new LeaderInterceptor(
+                        methods, beans.getBean(Leaderships.class), beans.getBean(MissedCalls.class)),
+                beans);
     }
 }

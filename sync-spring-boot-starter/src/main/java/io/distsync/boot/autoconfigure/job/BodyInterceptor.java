@@ -3,24 +3,18 @@ package io.distsync.boot.autoconfigure.job;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.internal.method.JobCall;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.aop.target.EmptyTargetSource;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.core.Ordered;
 
 /** The innermost advice of a job's method. It joins a proxy that exists for other advice, and never causes one. */
 final class BodyInterceptor implements MethodInterceptor {
@@ -65,33 +59,5 @@ final class BodyInterceptor implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         return JobCall.intercept(invocation);
-    }
-
-    /** Adds the interceptor before other threads use the proxy, and before the application's post-processors can hide it. */
-    static final class PostProcessor implements BeanPostProcessor, Ordered {
-
-        private final Map<String, Object> proxies = new ConcurrentHashMap<>();
-
-        /** Returns the proxies that the bean had before later post-processors wrapped it. */
-        List<Advised> innerProxiesOf(String beanName) {
-            Object proxy = proxies.get(beanName);
-            return proxy == null ? List.of() : proxiesOf(proxy);
-        }
-
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String beanName) {
-            if (bean instanceof Advised
-                    && !(bean instanceof AopInfrastructureBean)
-                    && AopUtils.canApply(ADVISOR, AopProxyUtils.ultimateTargetClass(bean))) {
-                addTo(proxiesOf(bean));
-                proxies.put(beanName, bean);
-            }
-            return bean;
-        }
-
-        @Override
-        public int getOrder() {
-            return Ordered.LOWEST_PRECEDENCE;
-        }
     }
 }

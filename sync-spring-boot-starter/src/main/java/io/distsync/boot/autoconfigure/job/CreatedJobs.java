@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.boot.internal.annotation.AnnotationSupport;
 import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -7,16 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
-/** Reports the jobs of each bean that is created, because its declared type may not have shown them. Thread-safe. */
-final class CreatedJobs implements BeanPostProcessor {
+/** Prepares the proxy of each new bean with jobs, and reports these jobs, because its declared type may not have shown them. Thread-safe. */
+final class CreatedJobs implements AnnotationSupport {
 
     private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
+    private final Map<String, Object> proxies = new ConcurrentHashMap<>();
     private final List<Created> pending = new ArrayList<>();
     private @Nullable Visitor visitor;
 
@@ -27,16 +29,30 @@ final class CreatedJobs implements BeanPostProcessor {
 
     private record Created(String beanName, Class<?> type) {}
 
+    /** Remembers the proxy, because the application's post-processors can hide it. */
     @Override
-    public Object postProcessAfterInitialization(Object bean, String beanName) {
-        if (!(bean instanceof AopInfrastructureBean)) {
-            Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
-            if (!jobsOf(type).isEmpty()) {
-                boolean scoped = ScopedProxyUtils.isScopedTarget(beanName);
-                report(new Created(scoped ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName, type));
-            }
+    public Object advise(Object bean, String beanName) {
+        if (bean instanceof Advised && !(bean instanceof AopInfrastructureBean)) {
+            proxies.put(beanName, bean);
         }
         return bean;
+    }
+
+    /** Adds the interceptor before other threads use the proxy. */
+    @Override
+    public void complete(Object bean, String beanName) {
+        Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+        if (!(bean instanceof AopInfrastructureBean) && !jobsOf(type).isEmpty()) {
+            BodyInterceptor.addTo(proxiesOf(bean, beanName));
+            boolean scoped = ScopedProxyUtils.isScopedTarget(beanName);
+            report(new Created(scoped ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName, type));
+        }
+    }
+
+    /** Returns the visible proxies of a bean, or else those that it had before a post-processor hid them. */
+    List<Advised> proxiesOf(Object bean, String beanName) {
+        List<Advised> visible = BodyInterceptor.proxiesOf(bean);
+        return visible.isEmpty() ? BodyInterceptor.proxiesOf(proxies.getOrDefault(beanName, bean)) : visible;
     }
 
     /** Visits the jobs of the beans that were created so far, and from now on those of each new bean. */

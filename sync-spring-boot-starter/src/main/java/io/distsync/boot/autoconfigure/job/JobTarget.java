@@ -37,9 +37,7 @@ record JobTarget(Object bean, boolean observed) {
             return new JobTarget(instance, false);
         }
         List<Advised> visible = BodyInterceptor.proxiesOf(instance);
-        List<Advised> proxies = visible.isEmpty()
-                ? beans.getBean(BodyInterceptor.PostProcessor.class).innerProxiesOf(job.beanName())
-                : visible;
+        List<Advised> proxies = beans.getBean(CreatedJobs.class).proxiesOf(instance, job.beanName());
         checkShedLock(job, beans, proxies);
         boolean observed = AopUtils.isAopProxy(instance) && BodyInterceptor.addTo(proxies);
         if (offers(instance, method) && (observed || visible.isEmpty())) {

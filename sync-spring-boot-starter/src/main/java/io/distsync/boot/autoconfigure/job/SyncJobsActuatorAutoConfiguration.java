@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
 import io.distsync.time.TimeSource;
@@ -8,13 +9,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /** Auto-configuration for the meters and the health of {@link SyncJobs}. */
 @AutoConfiguration(
@@ -25,16 +27,18 @@ import org.springframework.context.annotation.Configuration;
         })
 @ConditionalOnBean(SyncProperties.class)
 @ConditionalOnSingleCandidate(SyncJobs.class)
+@Lazy
 public final class SyncJobsActuatorAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(JobDescriptors.Job.class)
-    JobsSection syncJobsSection(ObjectProvider<SyncJobs> jobs) {
-        return new JobsSection(status(jobs));
+    JobsSection syncJobsSection(BeanFactory beans) {
+        return new JobsSection(status(beans));
     }
 
-    private static Supplier<List<JobStatus>> status(ObjectProvider<SyncJobs> jobs) {
-        return () -> jobs.getObject().status();
+    private static Supplier<List<JobStatus>> status(BeanFactory beans) {
+        UsedRecipe<SyncJobs> jobs = new UsedRecipe<>(beans, SyncJobs.class);
+        return () -> jobs.isUsed() ? beans.getBean(SyncJobs.class).status() : List.of();
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -44,9 +48,9 @@ public final class SyncJobsActuatorAutoConfiguration {
 
         @Bean
         MicrometerJobMetrics syncJobMetrics(
-                MeterRegistry registry, ObjectProvider<SyncJobs> jobs, TimeSource time, SyncProperties properties) {
+                MeterRegistry registry, BeanFactory beans, TimeSource time, SyncProperties properties) {
             return new MicrometerJobMetrics(
-                    registry, status(jobs), time, properties.metrics().maxTopics());
+                    registry, status(beans), time, properties.metrics().maxTopics());
         }
     }
 }

@@ -8,6 +8,7 @@ import io.distsync.boot.internal.JobsCustomizer;
 import io.distsync.boot.internal.ProcessName;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.ShutdownTimes;
+import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
 import io.distsync.job.JobMetrics;
 import io.distsync.job.SyncJobs;
 import io.distsync.time.TimeSource;
@@ -23,6 +24,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -31,6 +33,8 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncJobsProperties.class)
+@Import(AnnotationPostProcessor.class)
+@Lazy
 public final class SyncJobsAutoConfiguration {
 
     /** Each context has its own jobs, because they start and stop with its beans. */
@@ -42,6 +46,7 @@ public final class SyncJobsAutoConfiguration {
             TimeSource time,
             Environment environment,
             ShutdownTimes shutdown,
+            JobLifecycle lifecycle,
             ObjectProvider<JobMetrics> metrics,
             ObjectProvider<JobsCustomizer> customizers) {
         Duration phaseTimeout = Binder.get(environment)
@@ -59,19 +64,22 @@ public final class SyncJobsAutoConfiguration {
             builder.namespace(properties.namespace());
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return builder.build();
+        SyncJobs jobs = builder.build();
+        if (properties.enabled()) {
+            lifecycle.manageByDefault(jobs); // The application may first ask for this bean after its start.
+        }
+        return jobs;
     }
 
     @Bean
-    @Lazy
     ResourceKind syncJobInventory(SyncJobs syncJobs) {
         return syncJobs.inventory();
     }
 
     @Bean
-    JobLifecycle syncJobLifecycle(
-            SyncJobs syncJobs, SyncJobsProperties properties, ApplicationContext context, Readiness readiness) {
-        return new JobLifecycle(syncJobs, context, readiness, properties.enabled());
+    @Lazy(false)
+    static JobLifecycle syncJobLifecycle(ApplicationContext context, Readiness readiness) {
+        return new JobLifecycle(context, readiness);
     }
 
     @Bean
@@ -86,7 +94,11 @@ public final class SyncJobsAutoConfiguration {
             SyncJobsProperties properties,
             ActiveService active,
             JobSchedulers schedulers,
+            JobLifecycle lifecycle,
             JobCheck check) {
+        if (properties.enabled()) {
+            lifecycle.manage(syncJobs);
+        }
         DeclaredJobs declared =
                 new DeclaredJobs(beans, syncJobs, schedulers, JobAttributes.Defaults.of(properties, active));
         check.onRefresh(declared::refresh);
@@ -94,7 +106,9 @@ public final class SyncJobsAutoConfiguration {
     }
 
     @Bean
-    JobScanner syncJobScanner(ConfigurableListableBeanFactory beans, DeclaredJobs declared, CreatedJobs created) {
+    @Lazy(false)
+    static JobScanner syncJobScanner(
+            ConfigurableListableBeanFactory beans, ObjectProvider<DeclaredJobs> declared, CreatedJobs created) {
         return new JobScanner(beans, declared, created);
     }
 
@@ -106,13 +120,7 @@ public final class SyncJobsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static CreatedJobs syncCreatedJobs() {
+    static CreatedJobs syncJobSupport() {
         return new CreatedJobs();
-    }
-
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static BodyInterceptor.PostProcessor syncJobPostProcessor() {
-        return new BodyInterceptor.PostProcessor();
     }
 }

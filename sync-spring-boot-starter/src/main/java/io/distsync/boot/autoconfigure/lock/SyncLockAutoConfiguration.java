@@ -5,8 +5,10 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
+import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
+import io.distsync.boot.internal.annotation.AnnotationSupport;
+import io.distsync.boot.internal.annotation.MethodAdvice;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.SyncLocks;
@@ -19,13 +21,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link SyncLocked} methods and the ShedLock and Spring Integration adapters. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, SyncLocks.class})
-@Import({ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
+@Import({AnnotationPostProcessor.class, ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
+@Lazy
 public final class SyncLockAutoConfiguration {
 
     /** Child contexts share this bean, so that locks are reentrant across contexts. */
@@ -42,7 +45,8 @@ public final class SyncLockAutoConfiguration {
     }
 
     @Bean
-    LockLifecycle syncLockLifecycle() {
+    @Lazy(false)
+    static LockLifecycle syncLockLifecycle() {
         return new LockLifecycle();
     }
 
@@ -81,28 +85,10 @@ public final class SyncLockAutoConfiguration {
         return new LockedInterceptor(methods, grants, locks, minimumHold, lifecycle);
     }
 
-    /** Post-processors are created before other beans, so the interceptor is looked up lazily. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncLockedPostProcessor(
-            LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, Environment environment) {
-        return new AnnotatedMethodPostProcessor(
-                methods.methods(),
-                call -> interceptor.getObject().invoke(call),
-                AnnotatedMethodPostProcessor.LOCKS,
-                environment);
-    }
-
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncLockedBodyPostProcessor(
-            LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, Environment environment) {
-        AnnotatedMethodPostProcessor processor = new AnnotatedMethodPostProcessor(
-                methods.methods(),
-                body -> interceptor.getObject().invokeBody(body),
-                AnnotatedMethodPostProcessor.LOCKS + 1,
-                environment);
-        processor.setBeforeExistingAdvisors(false);
-        return processor;
+    static AnnotationSupport syncLockedSupport(
+            LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, ConfigurableBeanFactory beans) {
+        return new MethodAdvice<>(methods.methods(), interceptor::getObject, beans).aroundBody(it -> it::invokeBody);
     }
 }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -46,13 +47,13 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
     private final ThreadStack<Shard> currentShards = new ThreadStack<>();
     private volatile boolean running;
 
-    ManagedGroups(SyncShards shards, SyncShardsProperties properties, BeanFactory beans) {
+    ManagedGroups(ObjectProvider<SyncShards> shards, SyncShardsProperties properties, BeanFactory beans) {
         this.properties = properties;
         this.beans = beans;
         properties.groups().forEach((name, group) -> {
             ShardOptions options =
                     properties.options().withWeight(group.weight()).withMaxShards(group.maxShards());
-            groups.put(name, new ManagedGroup(shards, name, group.count(), options));
+            groups.put(name, new ManagedGroup(shards.getObject(), name, group.count(), options));
         });
     }
 

@@ -6,10 +6,13 @@ import io.distsync.boot.SyncOwnRegistration;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.ProcessName;
+import io.distsync.boot.internal.UsedRecipe;
+import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
+import io.distsync.boot.internal.annotation.AnnotationSupport;
+import io.distsync.boot.internal.annotation.MethodAdvice;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.boot.internal.method.Ownership;
@@ -43,7 +46,8 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncShardsProperties.class)
-@Import(MissedCalls.class)
+@Import({AnnotationPostProcessor.class, MissedCalls.class})
+@Lazy
 public final class SyncShardsAutoConfiguration {
 
     @Bean
@@ -76,7 +80,9 @@ public final class SyncShardsAutoConfiguration {
     /** A child context shares the groups of its parent, because two members would divide the process's shards. */
     @Bean
     @ConditionalOnMissingBean
-    ManagedGroups syncManagedShardGroups(SyncShards shards, SyncShardsProperties properties, BeanFactory beans) {
+    @Lazy(false)
+    static ManagedGroups syncManagedShardGroups(
+            ObjectProvider<SyncShards> shards, SyncShardsProperties properties, BeanFactory beans) {
         return new ManagedGroups(shards, properties, beans);
     }
 
@@ -88,12 +94,11 @@ public final class SyncShardsAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(ShardSection.GroupDescriptor.class)
-    ShardSection syncShardSection(ObjectProvider<SyncShards> shards) {
-        return new ShardSection(shards);
+    ShardSection syncShardSection(BeanFactory beans) {
+        return new ShardSection(new UsedRecipe<>(beans, SyncShards.class));
     }
 
     @Bean
-    @Lazy
     ResourceKind syncShardInventory(ActiveService active, ObjectProvider<SyncShards> shards) {
         return shards.getIfUnique(() -> SyncShards.using(active.service())).inventory();
     }
@@ -125,19 +130,23 @@ public final class SyncShardsAutoConfiguration {
                         beans.getBean(SyncShardsProperties.class)));
     }
 
-    /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotatedMethodPostProcessor syncShardPostProcessor(
-            AnnotatedMethods<EachShard, ShardMethod> methods, ConfigurableBeanFactory beans, Environment environment) {
-        MethodInterceptor interceptor = call -> {
+    static AnnotationSupport syncShardSupport(
+            AnnotatedMethods<EachShard, ShardMethod> methods, ConfigurableBeanFactory beans) {
+        return new MethodAdvice<>(
+                methods,
+                () -> interceptor(methods, beans.getBean(ManagedGroups.class), beans.getBean(MissedCalls.class)),
+                beans);
+    }
+
+    private static MethodInterceptor interceptor(
+            AnnotatedMethods<EachShard, ShardMethod> methods, ManagedGroups groups, MissedCalls missedCalls) {
+        return call -> {
             Class<?> beanType = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
             String group = methods.of(call.getMethod(), beanType).group();
-            MissedCalls.Parts shards = beans.getBean(ManagedGroups.class).shardsOf(group);
-            return beans.getBean(MissedCalls.class).invoke((ProxyMethodInvocation) call, shards);
+            return missedCalls.invoke((ProxyMethodInvocation) call, groups.shardsOf(group));
         };
-        return new AnnotatedMethodPostProcessor(
-                methods, interceptor, AnnotatedMethodPostProcessor.LOCKS + 2, environment);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.listener;
 
 import io.distsync.boot.SyncListener;
+import io.distsync.boot.internal.annotation.AnnotationSupport;
 import io.distsync.boot.internal.method.ListenerCall;
 import io.distsync.boot.internal.method.MethodAnnotations;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -13,18 +14,23 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Adds the interceptors of {@link ListenerCall} to a proxy that has listener methods. It creates no proxy. This post-processor has no
- * order, so it runs after those that add advice.
+ * Adds the interceptors of {@link ListenerCall} to a proxy that has listener methods. It creates no proxy.
  */
-final class ListenerAdvice implements BeanPostProcessor {
+final class ListenerAdvice implements AnnotationSupport {
 
     private final Pointcut listeners = new AnnotationMatchingPointcut(null, SyncListener.class, true);
 
+    private final UncalledListeners uncalled;
+
+    ListenerAdvice(UncalledListeners uncalled) {
+        this.uncalled = uncalled;
+    }
+
     @Override
-    public Object postProcessAfterInitialization(Object bean, String beanName) {
+    public void complete(Object bean, String beanName) {
+        uncalled.created(bean, beanName);
         if (bean instanceof Advised proxy
                 && !(bean instanceof AopInfrastructureBean)
                 && !proxy.isFrozen()
@@ -40,7 +46,6 @@ final class ListenerAdvice implements BeanPostProcessor {
             proxy.addAdvisor(0, advisor(listeners, ListenerCall::aroundAdvice));
             proxy.addAdvisor(advisor(listeners, ListenerCall::aroundBody));
         }
-        return bean;
     }
 
     private static Advisor advisor(Pointcut methods, MethodInterceptor interceptor) {

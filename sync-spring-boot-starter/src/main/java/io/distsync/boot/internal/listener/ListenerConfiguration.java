@@ -3,6 +3,8 @@ package io.distsync.boot.internal.listener;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
+import io.distsync.boot.internal.annotation.AnnotationSupport;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import org.springframework.beans.factory.BeanFactory;
@@ -12,11 +14,14 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 
 /** Configures {@link SyncListener} methods, unless the application defines a {@link SyncListenerRegistry}. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(value = SyncListenerRegistry.class, ignored = ListenerRegistry.class)
+@Import(AnnotationPostProcessor.class)
 public class ListenerConfiguration {
 
     @Bean
@@ -36,17 +41,21 @@ public class ListenerConfiguration {
     }
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static UncalledListeners syncUncalledListeners() {
         return new UncalledListeners();
     }
 
     @Bean
-    static ListenerAdvice syncListenerAdvice() {
-        return new ListenerAdvice();
+    @Lazy
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationSupport syncListenerSupport(UncalledListeners uncalled) {
+        return new ListenerAdvice(uncalled);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @Lazy
     static AnnotationCheck<SyncListener> syncListenerCheck(BeanFactory beans) {
         return new ListenerCheck(beans);
     }

@@ -12,13 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
  * Reports the listener methods that receive no changes. The scan at startup sees only the declared type of a lazy or prototype
  * bean, so this class also checks the first instance of each class.
  */
-final class UncalledListeners implements BeanPostProcessor {
+final class UncalledListeners {
 
     private static final Logger log = LoggerFactory.getLogger(UncalledListeners.class);
 
@@ -45,8 +44,7 @@ final class UncalledListeners implements BeanPostProcessor {
         unchecked.forEach(this::check);
     }
 
-    @Override
-    public Object postProcessAfterInitialization(Object bean, String beanName) {
+    void created(Object bean, String beanName) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         if (seen.add(type)) {
             unchecked.put(type, beanName);
@@ -54,7 +52,6 @@ final class UncalledListeners implements BeanPostProcessor {
                 check(type, beanName);
             }
         }
-        return bean;
     }
 
     private void check(Class<?> type, String beanName) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -27,6 +28,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * During the startup period, a call is made up for each arriving part that the method has not run for yet. Cron calls
  * are not made up, because the previous owner was called at the same time.
  */
+@Lazy
 public final class MissedCalls implements SchedulingConfigurer {
 
     /** Covers a rolling restart. Parts that arrive later wait for the next regular call. */

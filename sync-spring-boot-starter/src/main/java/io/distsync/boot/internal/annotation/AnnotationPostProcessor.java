@@ -1,0 +1,107 @@
+package io.distsync.boot.internal.annotation;
+
+import io.distsync.boot.EachShard;
+import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.SyncJob;
+import io.distsync.boot.SyncListener;
+import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.internal.method.MethodAnnotations;
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.HierarchicalBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+
+/** Passes each bean to the {@link AnnotationSupport} of the annotations on its methods. An unused annotation creates no bean. */
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class AnnotationPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+
+    /** A leadership check encloses the lock, and the loop over the shards encloses both. */
+    private static final List<Route> ROUTES = List.of(
+            new Route("syncLockedSupport", List.of(SyncLocked.class)),
+            new Route("syncLeaderSupport", List.of(LeaderOnly.class)),
+            new Route("syncShardSupport", List.of(EachShard.class)),
+            new Route("syncJobSupport", List.of(SyncJob.class, SyncJob.List.class)),
+            new Route("syncListenerSupport", List.of(SyncListener.class)));
+
+    private final HierarchicalBeanFactory beans;
+
+    private record Route(String beanName, List<Class<? extends Annotation>> annotations) {
+
+        boolean appliesToAny(Class<?>[] types) {
+            for (Class<? extends Annotation> annotation : annotations) {
+                for (Class<?> type : types) {
+                    if (MethodAnnotations.isCandidate(type, annotation)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+    }
+
+    AnnotationPostProcessor(HierarchicalBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        Object advised = bean;
+        for (AnnotationSupport support : supportOfBean(bean)) {
+            advised = support.advise(advised, beanName);
+        }
+        return advised;
+    }
+
+    @Override
+    public Class<?> determineBeanType(Class<?> type, String beanName) {
+        Class<?> advised = type;
+        for (AnnotationSupport support : supportOf(type)) {
+            advised = support.advisedType(advised, beanName);
+        }
+        return advised;
+    }
+
+    @Override
+    public int getOrder() {
+        return AnnotatedMethodPostProcessor.LOCKS;
+    }
+
+    /** Spring calls a post-processor at only one position. This callback has no order, so it follows those that add advice. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanPostProcessor syncAnnotationCompletion(AnnotationPostProcessor processor) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String beanName) {
+                for (AnnotationSupport support : processor.supportOfBean(bean)) {
+                    support.complete(bean, beanName);
+                }
+                return bean;
+            }
+        };
+    }
+
+    /** The class of a JDK proxy lacks the annotations of its target. */
+    private List<AnnotationSupport> supportOfBean(Object bean) {
+        return supportOf(bean.getClass(), AopUtils.getTargetClass(bean), AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    private List<AnnotationSupport> supportOf(Class<?>... types) {
+        List<AnnotationSupport> found = new ArrayList<>();
+        for (Route route : ROUTES) {
+            if (route.appliesToAny(types) && beans.containsLocalBean(route.beanName())) {
+                found.add(beans.getBean(route.beanName(), AnnotationSupport.class));
+            }
+        }
+        return found;
+    }
+}
