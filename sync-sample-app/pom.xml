@@ -121,7 +121,7 @@
       <artifactId>spring-boot-starter-webmvc-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the example in docs/start/docker.md. Its test needs no Docker. -->
+    <!-- For the example in docs/start/sample.md. Its test needs no Docker. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-testcontainers</artifactId>

@@ -82,7 +82,7 @@ groups:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} is throwing exceptions"
-          runbook: docs/operations/runbook-listeners.md#a-listener-fails
+          runbook: docs/operations/runbook.md#a-listener-fails
       - alert: SyncListenerBehind
         expr: max by (application, instance, topic) (sync_listener_lag_changes) > 512
         for: 2m
@@ -90,14 +90,14 @@ groups:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} on {{ $labels.instance }} is {{ $value }} changes behind"
-          runbook: docs/operations/runbook-listeners.md#a-listener-is-behind
+          runbook: docs/operations/runbook.md#a-listener-is-behind
       - alert: SyncListenerResets
         expr: sum by (application, topic) (increase(sync_listener_resets_total[15m])) > 0
         labels:
           severity: info
         annotations:
           summary: "Listeners of {{ $labels.topic }} were reset and skipped changes"
-          runbook: docs/operations/runbook-listeners.md#a-listener-is-behind
+          runbook: docs/operations/runbook.md#a-listener-is-behind
       - alert: SyncBroadcastUnreachable
         expr: max by (application, instance) (sync_broadcast_unreachable_seconds) > 60
         labels:
@@ -220,7 +220,7 @@ groups:
           severity: warning
         annotations:
           summary: "Job {{ $labels.name }} is overdue by {{ $value | humanizeDuration }}"
-          runbook: docs/operations/runbook-jobs.md#a-job-is-overdue
+          runbook: docs/operations/runbook-recipes.md#a-job-is-overdue
       - alert: SyncJobFailing
         expr: >-
           min by (application, name) (sync_jobs_failures_attempts
@@ -230,7 +230,7 @@ groups:
           severity: warning
         annotations:
           summary: "Job {{ $labels.name }} has failed {{ $value }} times in a row"
-          runbook: docs/operations/runbook-jobs.md#a-job-keeps-failing
+          runbook: docs/operations/runbook-recipes.md#a-job-keeps-failing
       - alert: SyncJobRunningLong
         expr: >-
           min by (application, name) (sync_jobs_running_seconds
@@ -240,7 +240,7 @@ groups:
           severity: info
         annotations:
           summary: "Job {{ $labels.name }} has been running for {{ $value | humanizeDuration }}"
-          runbook: docs/operations/runbook-jobs.md#a-run-does-not-end
+          runbook: docs/operations/runbook-recipes.md#a-run-does-not-end
       - alert: SyncJobsBlocked
         expr: max by (application, instance) (sync_jobs_blocked) > 0
         for: 2m
@@ -248,7 +248,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot run {{ $value }} of its jobs"
-          runbook: docs/operations/runbook-jobs.md#a-node-cannot-run-its-jobs
+          runbook: docs/operations/runbook-recipes.md#a-node-cannot-run-its-jobs
       - alert: SyncProjectionFailed
         expr: max by (application, store, projection) (sync_projection_state{state="failed"}) > 0
         for: 1m
@@ -288,7 +288,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no majority"
-          runbook: docs/operations/runbook-raft.md#a-raft-member-has-no-majority
+          runbook: docs/operations/runbook-stores.md#a-raft-member-has-no-majority
       - alert: SyncRaftMemberBehind
         expr: max by (application) (sync_raft_lag) > 100
         for: 10m
@@ -296,7 +296,7 @@ groups:
           severity: warning
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
-          runbook: docs/operations/runbook-raft.md#a-raft-member-is-down
+          runbook: docs/operations/runbook-stores.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
         expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
@@ -304,7 +304,7 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft state of {{ $labels.application }} is near its quota"
-          runbook: docs/operations/runbook-raft.md#the-raft-state-is-near-its-quota
+          runbook: docs/operations/runbook-stores.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m
@@ -312,4 +312,4 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft leader of {{ $labels.application }} changes often"
-          runbook: docs/operations/runbook-raft.md#raft-elections-are-frequent
+          runbook: docs/operations/runbook-stores.md#raft-elections-are-frequent

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the soak test: {@code --mode redis --minutes 20}. Exits with status 1 after a violation or
- * a leak. See docs/operations/soak.md for the JVM options, the workload and the checks.
+ * a leak. See sync-benchmarks/README.md for the JVM options, the workload and the checks.
  */
 public final class Soak {
 

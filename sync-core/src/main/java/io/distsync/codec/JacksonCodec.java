@@ -11,6 +11,17 @@ import tools.jackson.databind.json.JsonMapper;
  * application's web API must not change stored data. It can still read values that were written with these settings.
  *
  * <p>The codec never enables polymorphic typing, and it deactivates the mapper's default typing.
+ *
+ * <p>An update keeps the stored properties that the node's type does not declare. List and set elements have no identity, so these
+ * rules apply to an element that has such a property:
+ *
+ * <ul>
+ * <li>An update throws {@link io.distsync.error.NotAppliedException} if it removes the element and adds one of the same class between
+ * the same neighbours or to the same set, because this may be one changed element.
+ * <li>An update also throws that exception if it swaps the element with another object, because two changes in place look the same.
+ * <li>If an update changes the element and also moves it past other elements, the element counts as removed and added. <b>It loses
+ * the property.</b>
+ * </ul>
  */
 public final class JacksonCodec implements Codec {
 

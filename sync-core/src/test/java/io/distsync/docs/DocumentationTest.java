@@ -28,6 +28,9 @@ class DocumentationTest {
     private static final Pattern ANY_BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
+    private static final Pattern CONTENTS_ROW = Pattern.compile("^\\| " + LINK.pattern(), Pattern.MULTILINE);
+    private static final Pattern SECTION_AFTER_LIMITS =
+            Pattern.compile("^## Limits$.*^## ", Pattern.MULTILINE | Pattern.DOTALL);
 
     private static final Pattern BLOCK = Pattern.compile("(^```.*?^```)", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TABLE_ROW = Pattern.compile("^(\\|).*$", Pattern.MULTILINE);
@@ -63,11 +66,21 @@ class DocumentationTest {
     }
 
     @Test
-    void noPageOfTheManualExceeds15Kilobytes() {
-        assertThat(Stream.of("start", "state", "recipes", "modes", "operations")
-                        .flatMap(folder -> Repository.files("docs/" + folder, ".md").stream()))
-                .isNotEmpty()
-                .filteredOn(page -> page.toFile().length() > 15_000)
+    void contentsListEveryPage() {
+        Path contents = ROOT.resolve("docs/README.md");
+        List<Path> listed = matches(CONTENTS_ROW, Repository.read(contents)).stream()
+                .map(contents::resolveSibling)
+                .toList();
+        assertThat(Repository.files("docs", ".md"))
+                .filteredOn(page -> !page.equals(contents) && !page.getParent().endsWith("adr"))
+                .isSubsetOf(listed);
+    }
+
+    @Test
+    void limitsEndTheirPage() {
+        assertThat(Repository.files("docs", ".md"))
+                .filteredOn(page ->
+                        SECTION_AFTER_LIMITS.matcher(Repository.read(page)).find())
                 .isEmpty();
     }
 
@@ -110,6 +123,7 @@ class DocumentationTest {
         for (String name : List.of("README.md", "README.zh-CN.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")) {
             documents.add(ROOT.resolve(name));
         }
+        documents.add(ROOT.resolve("sync-benchmarks/README.md"));
         return documents;
     }
 

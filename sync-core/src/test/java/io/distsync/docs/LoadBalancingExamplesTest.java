@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/recipes/load-balancing.md. */
+/** Runs the examples in docs/recipes/registry.md. */
 class LoadBalancingExamplesTest {
 
     private final ExampleCluster cluster = new ExampleCluster();

@@ -6,7 +6,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import org.junit.jupiter.api.Test;
 
-/** Runs the example in docs/state/removal.md. {@link DocumentationTest} checks that both copies match. */
+/** Runs the example in docs/state/maps.md. {@link DocumentationTest} checks that both copies match. */
 class RemovalExamplesTest {
 
     @Test

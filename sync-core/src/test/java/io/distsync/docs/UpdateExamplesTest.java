@@ -29,8 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the examples in docs/state/updates.md, and the first one in docs/state/errors.md. {@link DocumentationTest} checks
- * that both copies match.
+ * Runs the examples in docs/state/updates.md, the lambdas in listeners.md, and the first example in errors.md.
+ * {@link DocumentationTest} checks that both copies match.
  */
 class UpdateExamplesTest {
 

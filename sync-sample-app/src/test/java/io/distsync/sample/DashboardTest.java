@@ -48,8 +48,6 @@ class DashboardTest {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final Pattern FAMILY = Pattern.compile("^# TYPE ((?:sync|cache)_\\w+) ", Pattern.MULTILINE);
     private static final Pattern LABEL_PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
-    private static final Pattern RUNBOOK_ROW =
-            Pattern.compile("^\\| \\[.*]\\(([\\w.-]*)(#[\\w-]+)\\) \\| (`.+`) \\|$", Pattern.MULTILINE);
 
     @Test
     void panelsDoNotOverlap() {
@@ -70,21 +68,27 @@ class DashboardTest {
 
     @Test
     void everyAlertLinksToItsRunbookSection() {
-        Map<String, String> documented = new HashMap<>();
-        RUNBOOK_ROW
-                .matcher(Repository.read("docs/operations/runbook.md"))
-                .results()
-                .forEach(row -> {
-                    String page = row.group(1).isEmpty() ? "runbook.md" : row.group(1);
-                    for (String alert : row.group(3).split(", ", -1)) {
-                        documented.put(alert.replace("`", ""), "docs/operations/" + page + row.group(2));
-                    }
-                });
-        Map<String, String> linked = new HashMap<>();
-        rules().forEach(rule -> linked.put(
-                rule.at("/alert").asString(), rule.at("/annotations/runbook").asString()));
-        // DocumentationTest checks that the links in the table resolve.
-        assertThat(linked).isEqualTo(documented).isNotEmpty();
+        assertThat(alertsBySection().keySet())
+                .isNotEmpty()
+                .isSubsetOf(Symptom.all().stream().map(Symptom::section).toList());
+    }
+
+    /** Generates the table with {@link Repository#WRITE}. */
+    @Test
+    void runbookListsEverySymptomWithItsAlerts() {
+        Map<String, String> alerts = alertsBySection();
+        String table = Symptom.all().stream()
+                .map(symptom -> "| " + symptom.link() + " | " + alerts.getOrDefault(symptom.section(), "") + " |\n")
+                .collect(Collectors.joining("", "\n| Symptom | Alert |\n|---|---|\n", "\n"));
+        Repository.compare("docs/operations/runbook.md", "symptoms", table);
+    }
+
+    private static Map<String, String> alertsBySection() {
+        return rules().stream()
+                .collect(Collectors.toMap(
+                        rule -> rule.at("/annotations/runbook").asString(),
+                        rule -> "`" + rule.at("/alert").asString() + "`",
+                        (first, second) -> first + ", " + second));
     }
 
     /** Compares the queries with the metrics of nodes in Kafka, Raft and PostgreSQL mode, which together expose every meter. */

@@ -14,14 +14,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures all figures and writes them into the manual. It replaces the text between the comments {@code <!-- NAME -->} and
- * {@code <!-- end of NAME -->} of each page.
+ * Measures all figures and writes them into the manual and the README of this module. It replaces the text between the
+ * comments {@code <!-- NAME -->} and {@code <!-- end of NAME -->} of each page.
  */
 public final class FiguresPage {
 
     private static final Path PAGES = Path.of("docs", "operations");
-    private static final String PERFORMANCE = "performance.md";
-    private static final String RESOURCES = "performance-resources.md";
+    private static final Path PERFORMANCE = PAGES.resolve("performance.md");
+    private static final Path SIZING = PAGES.resolve("sizing.md");
+    private static final Path FLEETS = Path.of("sync-benchmarks", "README.md");
 
     /** The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap. */
     public enum Part {
@@ -63,7 +64,7 @@ public final class FiguresPage {
     /** Measures a part, and rewrites its tables and charts. A failed measurement leaves them unchanged. */
     public void write(Part part) throws IOException {
         switch (part) {
-            case SIZES -> fill("sizing.md", "sizes", Footprints.HEADER, Footprints.measure().stream());
+            case SIZES -> fill(SIZING, "sizes", Footprints.HEADER, Footprints.measure().stream());
             case MAPS -> writeMaps();
             case DELAY ->
                 fill(
@@ -74,14 +75,14 @@ public final class FiguresPage {
             case NODES -> writeNodes();
             case FLEET ->
                 fill(
-                        "fleets.md",
+                        FLEETS,
                         "fleets",
                         Figures.COST_HEADER,
                         fleets.others().stream().map(Figures::costRows));
             case LOOPBACK -> writeLoopback();
             case IDLE ->
                 fill(
-                        RESOURCES,
+                        PERFORMANCE,
                         "idle",
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
@@ -95,8 +96,8 @@ public final class FiguresPage {
             out.println(figures.loadRows() + "\n" + figures.changeRow());
             modes.add(figures);
         }
-        fill(RESOURCES, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
-        fill(RESOURCES, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
+        fill(PERFORMANCE, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
+        fill(PERFORMANCE, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
     }
 
     private void writeNodes() throws IOException {
@@ -118,7 +119,7 @@ public final class FiguresPage {
         fill(PERFORMANCE, "figures", MeasuredRow.HEADER, steady.stream().map(MeasuredRow::markdown));
         Files.writeString(PAGES.resolve("performance-speed-ups.svg"), Charts.speedUps(steady));
         fill(
-                RESOURCES,
+                PERFORMANCE,
                 "fresh",
                 MeasuredRow.HEADER,
                 rows.stream()
@@ -126,8 +127,7 @@ public final class FiguresPage {
                         .map(row -> row.firstSeconds().markdown()));
     }
 
-    private static void fill(String page, String name, String header, Stream<String> rows) throws IOException {
-        Path file = PAGES.resolve(page);
+    private static void fill(Path file, String name, String header, Stream<String> rows) throws IOException {
         String table = rows.collect(Collectors.joining("\n", header + "\n", "\n"));
         Files.writeString(file, replace(Files.readString(file), name, table));
     }

@@ -17,12 +17,11 @@ record Procedure(String title, List<String> commands) {
     static final List<String> GENERAL_PAGES = List.of(
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
-            "docs/operations/runbook-raft.md",
             "docs/operations/runbook-stores.md",
             "docs/operations/redis-procedures.md",
             "docs/operations/upgrading.md",
             "docs/operations/backup.md",
-            "docs/modes/raft.md");
+            "docs/operations/raft-procedures.md");
     static final List<String> POSTGRES_PAGES = List.of("docs/operations/postgresql-procedures.md");
 
     private static final Pattern BEFORE_HEADING = Pattern.compile("^(?=#{2,} )", Pattern.MULTILINE);

@@ -39,7 +39,7 @@ import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
 /**
- * Runs two nodes of the sample with the example of docs/start/docker.md. Mocks replace the containers and lead to real
+ * Runs two nodes of the sample with the example of docs/start/sample.md. Mocks replace the containers and lead to real
  * servers. All connection properties name a closed port, so a connection works only if it uses the connection details.
  */
 @ServerTest

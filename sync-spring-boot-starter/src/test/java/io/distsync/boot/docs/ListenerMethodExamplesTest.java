@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Runs the examples of docs/state/listener-methods.md, and the lambda with previous values, beside a second node. */
+/** Runs the examples of docs/state/listeners.md, and the lambda with previous values, beside a second node. */
 class ListenerMethodExamplesTest {
 
     record Member(String name) {}

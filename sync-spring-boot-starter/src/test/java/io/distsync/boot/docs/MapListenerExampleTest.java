@@ -22,7 +22,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.stereotype.Component;
 
-/** Runs the map listener of docs/start/spring-boot.md beside a second node. */
+/** Runs the map listener of docs/state/listeners.md beside a second node. */
 class MapListenerExampleTest {
 
     @SyncTopic("carts")

@@ -35,12 +35,7 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 class OperatorDocumentsTest {
 
     static final List<String> RUNBOOK = List.of(
-            "docs/operations/runbook.md",
-            "docs/operations/runbook-recipes.md",
-            "docs/operations/runbook-jobs.md",
-            "docs/operations/runbook-listeners.md",
-            "docs/operations/runbook-raft.md",
-            "docs/operations/runbook-stores.md");
+            "docs/operations/runbook.md", "docs/operations/runbook-recipes.md", "docs/operations/runbook-stores.md");
 
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");

@@ -183,7 +183,7 @@ class RunbookDataTest {
                         "invoices",
                         JobSchedule.of("never soon", now -> now.plus(Duration.ofDays(1))),
                         run -> runs.incrementAndGet());
-        RunbookRequests runbook = new RunbookRequests(operator, "Runbook for jobs");
+        RunbookRequests runbook = new RunbookRequests(operator, "Inspecting and controlling jobs");
 
         runbook.read(page -> page.findValuesAsString("name").contains("invoices"));
         runbook.act(runbook.read(job -> job.has("actions")));
