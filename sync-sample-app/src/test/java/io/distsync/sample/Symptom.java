@@ -26,9 +26,9 @@ record Symptom(String page, String heading, String text) {
         return FOLDER + target();
     }
 
-    /** Returns a Markdown link to the section, for a page of the runbook. */
+    /** Returns a Markdown link to the section, for the first page of the runbook. */
     String link() {
-        return "[" + text + "](" + target() + ")";
+        return "[" + text + "](" + target().replace("runbook.md", "") + ")";
     }
 
     private String target() {
