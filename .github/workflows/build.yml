@@ -43,7 +43,7 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml') }}
           restore-keys: maven-
-      - name: Run the linters and the tests
+      - name: Build the site, and run the linters and the tests
         if: env.FULL != 'true'
         timeout-minutes: 90
         run: .ci/run
