@@ -14,9 +14,12 @@ export const search = {
             : term.toLowerCase().replace(/(?<=^[a-z]{3,})(ing|ed|es?|(?<![isu])s)$/, ''),
       },
       searchOptions: {
-        // Ranks the guides first, and the pages for contributors last.
+        // Every property starts with "sync", and a short word is one letter away from many others.
+        prefix: term => term !== 'sync',
+        fuzzy: term => (term.length > 5 ? 1 : false),
+        // Ranks the guides first, and definitions and the pages for contributors last.
         boostDocument: id => {
-          if (/\/(adr\/|repository\/|architecture\.|guarantees\.)/.test(id)) return 0.4
+          if (/\/(adr\/|repository\/|architecture\.|guarantees\.|glossary\.)/.test(id)) return 0.4
           return /\/(start|state|recipes|modes)\//.test(id) ? 1.5 : 1
         },
       },
