@@ -7,6 +7,7 @@ import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.Dispatcher;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SharedFormats;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -37,6 +38,7 @@ public final class ScheduledService {
                 settings,
                 scheduler,
                 new Dispatcher(threads, scheduler),
+                new LogLimiter(),
                 AdaptiveYield.NEVER,
                 new HeldTopics());
         return new SyncService(context, CODEC, false);

@@ -6,9 +6,9 @@ import io.distsync.cache.internal.key.KeyId;
 import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -26,8 +26,7 @@ final class CacheKeys {
     private final String storedName;
     private final int stripes;
     private final UnaryOperator<Object> mapper;
-    private final AtomicBoolean warned = new AtomicBoolean();
-    private final AtomicBoolean warnedOfType = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     CacheKeys(String name, String storedName, int stripes, UnaryOperator<Object> mapper, Disagreements disagreements) {
         this.classes = new KeyClasses(name, disagreements);
@@ -41,7 +40,7 @@ final class CacheKeys {
         KeyId id = KeyIds.identify(Objects.requireNonNull(mapper.apply(key), "the key mapper returned null"));
         classes.onUse(id);
         Class<?> suspect = id.suspect();
-        if (suspect != null && !warned.getAndSet(true)) {
+        if (suspect != null && logLimiter.isFirst(LogEvent.CACHE_KEY_INEXACT)) {
             String problem = id.ambiguous()
                     ? "depends on more than its non-transient fields, so its values stay in the memory of this node"
                     : "may accept other values in its fields, so each eviction or put clears the whole cache";
@@ -61,7 +60,9 @@ final class CacheKeys {
     /** Warns if an eviction finds no entry in memory, although the same number is there as a key of another type. */
     void checkEviction(CacheKey evicted, EntryTable<?> table) {
         Object key = evicted.given();
-        if (warnedOfType.get() || !isWholeNumber(key) || table.knownKey(key) != null) {
+        if (logLimiter.hasLogged(LogEvent.CACHE_KEY_TYPE_DIFFERS)
+                || !isWholeNumber(key)
+                || table.knownKey(key) != null) {
             return;
         }
         Long number = Long.valueOf(key.toString());
@@ -70,7 +71,7 @@ final class CacheKeys {
             if (cached != null
                     && twin.toString().equals(key.toString())
                     && !cached.address().equals(evicted.address())
-                    && !warnedOfType.getAndSet(true)) {
+                    && logLimiter.isFirst(LogEvent.CACHE_KEY_TYPE_DIFFERS)) {
                 LogEvent.CACHE_KEY_TYPE_DIFFERS
                         .on(log)
                         .log(

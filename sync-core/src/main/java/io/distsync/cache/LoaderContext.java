@@ -2,9 +2,9 @@ package io.distsync.cache;
 
 import io.distsync.cache.LoadRunner.Loader;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -20,7 +20,7 @@ final class LoaderContext {
 
     private final String cache;
     private final @Nullable UnaryOperator<Runnable> decorator;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     LoaderContext(String cache, @Nullable UnaryOperator<Runnable> decorator) {
         this.cache = cache;
@@ -99,7 +99,7 @@ final class LoaderContext {
             } catch (RuntimeException e) {
                 failure = e;
             }
-            if (pending.get() != null && !warned.getAndSet(true)) {
+            if (pending.get() != null && logLimiter.isFirst(LogEvent.CACHE_CONTEXT_LOST)) {
                 LogEvent.CACHE_CONTEXT_LOST
                         .on(log)
                         .setCause(failure)

@@ -1,10 +1,10 @@
 package io.distsync.cache;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.recipe.cache.CacheFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +23,7 @@ final class ValueEncoding<V> {
     private final CacheFormat<V> format;
     private final int maxBytes;
     private final CacheCounters counters;
-    private final AtomicBoolean loggedUnshared = new AtomicBoolean();
-    private final AtomicBoolean loggedUndecodable = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     ValueEncoding(String cache, CacheFormat<V> format, int maxBytes, CacheCounters counters) {
         this.cache = cache;
@@ -55,7 +54,7 @@ final class ValueEncoding<V> {
 
     private void reportUnshared(String reason) {
         counters.unshared.increment();
-        if (!loggedUnshared.getAndSet(true)) {
+        if (logLimiter.isFirst(LogEvent.CACHE_UNSHARED)) {
             LogEvent.CACHE_UNSHARED
                     .on(log)
                     .log("A value of cache '{}' stays in the memory of this node: {}", cache, reason);
@@ -70,7 +69,7 @@ final class ValueEncoding<V> {
             return new Found<>(isNull ? null : format.decode(Arrays.copyOfRange(stored, 1, stored.length)));
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             counters.undecodable.increment();
-            if (!loggedUndecodable.getAndSet(true)) {
+            if (logLimiter.isFirst(LogEvent.CACHE_UNDECODABLE)) {
                 LogEvent.CACHE_UNDECODABLE
                         .on(log)
                         .log("A value of cache '{}' cannot be decoded and counts as a miss: {}", cache, e.toString());

@@ -2,11 +2,11 @@ package io.distsync.cache;
 
 import io.distsync.cache.internal.key.Protobuf;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.recipe.cache.CacheFormat;
 import io.distsync.internal.value.Mutability;
 import java.util.Collection;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
     private final CacheFormat<V> format;
     private final int maxBytes;
     private final boolean copiesAll;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     ValueSnapshotFormat(String cache, CacheFormat<V> format, CacheOptions options) {
         this.cache = cache;
@@ -85,7 +85,7 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
 
     /** Does not try Java serialization, because such a copy of an entity can no longer load its lazy collections. */
     private V keepUncopied(V value, String reason) {
-        if (!warned.getAndSet(true)) {
+        if (logLimiter.isFirst(LogEvent.CACHE_MUTABLE_VALUE)) {
             LogEvent.CACHE_MUTABLE_VALUE
                     .on(log)
                     .log(
@@ -102,7 +102,7 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         try {
             return new ValueSnapshot.Local<>(SerializedValue.of(value), reason);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            if (!warned.getAndSet(true)) {
+            if (logLimiter.isFirst(LogEvent.CACHE_UNCOPYABLE)) {
                 LogEvent.CACHE_UNCOPYABLE
                         .on(log)
                         .log(

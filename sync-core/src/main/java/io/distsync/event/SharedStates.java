@@ -1,8 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.internal.log.LogEvent;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import io.distsync.internal.log.LogLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,13 +10,13 @@ final class SharedStates {
 
     private static final Logger log = LoggerFactory.getLogger(SharedStates.class);
 
-    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+    private static final LogLimiter LOG_LIMITER = new LogLimiter();
 
     private SharedStates() {}
 
     static void report(Object state, String reasonAndRemedy) {
         String type = state.getClass().getName();
-        if (REPORTED.add(type + reasonAndRemedy)) {
+        if (LOG_LIMITER.isFirst(LogEvent.EVENT_STATE_SHARED, type + reasonAndRemedy)) {
             LogEvent.EVENT_STATE_SHARED
                     .on(log)
                     .log("A mutable state of type {} may be wrong: {}", type, reasonAndRemedy);

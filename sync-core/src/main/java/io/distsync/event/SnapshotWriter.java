@@ -7,12 +7,12 @@ import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.Origin;
 import io.distsync.event.internal.format.TrimmedStream;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,21 +29,21 @@ final class SnapshotWriter<S> {
     /** The version at which the state of a stream was last refused. The next attempt waits for a whole interval. */
     private final Map<String, Long> refusals = new ConcurrentHashMap<>();
 
-    private final AtomicLong nextWarningNanos;
+    private final LogLimiter logLimiter;
 
     SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots) {
-        this(topic, snapshots, new AtomicLong(topic.time().nanos()));
+        this(topic, snapshots, new LogLimiter());
     }
 
-    private SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots, AtomicLong nextWarningNanos) {
+    private SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots, LogLimiter logLimiter) {
         this.topic = topic;
         this.snapshots = snapshots;
-        this.nextWarningNanos = nextWarningNanos;
+        this.logLimiter = logLimiter;
     }
 
     /** Returns a writer whose snapshots commit or roll back with a transaction. */
     SnapshotWriter<S> on(RawTopic joined) {
-        return new SnapshotWriter<>(joined, snapshots, nextWarningNanos);
+        return new SnapshotWriter<>(joined, snapshots, logLimiter);
     }
 
     /** Stores the state after a command. The events are already appended, so a failure is only logged. */
@@ -117,9 +117,7 @@ final class SnapshotWriter<S> {
     }
 
     private void logFailure(String stream, RuntimeException failure) {
-        long now = topic.time().nanos();
-        long due = nextWarningNanos.get();
-        if (now - due >= 0 && nextWarningNanos.compareAndSet(due, now + WARNING_INTERVAL.toNanos())) {
+        if (logLimiter.isDue(LogEvent.SNAPSHOT_FAILED, topic.time().nanos(), WARNING_INTERVAL)) {
             LogEvent.SNAPSHOT_FAILED
                     .on(log)
                     .setCause(failure)

@@ -2,13 +2,13 @@ package io.distsync.internal.codec;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ final class JsonReader<T> {
     private final JsonForm<T> plain;
     private final List<Lazy<JsonForm<T>>> earlier;
     private final Omissions omissions;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     JsonReader(JavaType type, JsonForm<T> plain, List<Lazy<JsonForm<T>>> earlier, Omissions omissions) {
         this.type = type;
@@ -121,7 +121,7 @@ final class JsonReader<T> {
                     + "; it was written for another type, or with another naming strategy");
         }
         String ambiguous = attempt.differences().ambiguous();
-        if (ambiguous != null && !hasWarned.getAndSet(true)) {
+        if (ambiguous != null && logLimiter.isFirst(LogEvent.PROPERTY_AMBIGUOUS)) {
             LogEvent.PROPERTY_AMBIGUOUS
                     .on(log)
                     .log(

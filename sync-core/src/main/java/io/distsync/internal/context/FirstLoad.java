@@ -8,12 +8,7 @@ import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,8 +48,6 @@ public final class FirstLoad implements LoadProgress {
     /** Ends the wait for a view that cannot load while other views keep the node busy. */
     private static final int MAX_TIMEOUTS_OF_READ = 12;
 
-    private static final int MAX_REPORTED_VIEWS = 100;
-
     /** A view of the service on which a recipe builds its own view. */
     public interface Holder {
 
@@ -90,11 +83,6 @@ public final class FirstLoad implements LoadProgress {
             return this == UNREACHABLE || this == TIMEOUT;
         }
     }
-
-    private record Report(LogEvent event, Reason reason, String kind, String name) {}
-
-    /** The reports of each service, which its dispatcher identifies. An application may open a view for each request. */
-    private static final Map<Dispatcher, Set<Report>> REPORTS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final ServiceContext context;
     private final String kind;
@@ -292,7 +280,7 @@ public final class FirstLoad implements LoadProgress {
         if (refused != null) {
             throw new RejectedException(String.valueOf(refused.getMessage()), refused);
         }
-        if (reason != null && giveUp(reason) && isNew(new Report(LogEvent.VIEW_NOT_LOADED, reason, kind, name))) {
+        if (reason != null && giveUp(reason) && isNew(LogEvent.VIEW_NOT_LOADED, reason)) {
             LogEvent.VIEW_NOT_LOADED
                     .on(log)
                     .log(
@@ -310,7 +298,7 @@ public final class FirstLoad implements LoadProgress {
         if (reason.appliesToAllThreads()) {
             listenerWaitIsOver = true;
         }
-        if (!hasStarted() && isNew(new Report(LogEvent.LISTENER_STARTS_LATE, reason, kind, name))) {
+        if (!hasStarted() && isNew(LogEvent.LISTENER_STARTS_LATE, reason)) {
             LogEvent.LISTENER_STARTS_LATE
                     .on(log)
                     .log(
@@ -363,14 +351,9 @@ public final class FirstLoad implements LoadProgress {
         return first;
     }
 
-    private boolean isNew(Report report) {
-        Set<Report> earlier = REPORTS.computeIfAbsent(context.dispatcher(), service -> new HashSet<>());
-        synchronized (earlier) {
-            long alike = earlier.stream()
-                    .filter(each -> each.event == report.event && each.reason == report.reason)
-                    .count();
-            return alike < MAX_REPORTED_VIEWS && earlier.add(report);
-        }
+    /** The limit applies to the service, because an application may open a view for each request. */
+    private boolean isNew(LogEvent event, Reason reason) {
+        return context.logLimiter().isFirst(List.of(event, reason), List.of(kind, name));
     }
 
     /** Returns the name of the view for messages. */

@@ -10,6 +10,7 @@ import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public record ServiceContext(
         Settings settings,
         Scheduler timer,
         Dispatcher dispatcher,
+        LogLimiter logLimiter,
         AdaptiveYield yielding,
         HeldTopics heldTopics) {
 
@@ -81,6 +83,7 @@ public record ServiceContext(
                 settings,
                 timer,
                 dispatcher,
+                new LogLimiter(),
                 limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER,
                 new HeldTopics());
     }
@@ -97,6 +100,7 @@ public record ServiceContext(
                 settings,
                 timer,
                 dispatcher,
+                logLimiter,
                 AdaptiveYield.NEVER,
                 new HeldTopics());
     }

@@ -4,10 +4,10 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.value.Content;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,9 +42,7 @@ public final class SharedFormats {
     public final class Shared<T> implements PayloadFormat<T>, ExactFormat.Wrapper<T> {
 
         private final PayloadFormat<T> format;
-        private final AtomicBoolean hasReportedSharing = new AtomicBoolean();
-        private final AtomicBoolean hasReportedConversion = new AtomicBoolean();
-        private volatile boolean hasReportedUnstorable;
+        private final LogLimiter logLimiter = new LogLimiter();
         private volatile boolean isChecked;
 
         private Shared(PayloadFormat<T> format) {
@@ -70,20 +68,21 @@ public final class SharedFormats {
                 if (strict) {
                     throw e;
                 }
-                hasReportedUnstorable = true;
-                LogEvent.TYPE_NOT_STORABLE
-                        .on(log)
-                        .log("Topic '{}' works in local mode only: {}", topic, e.getMessage());
+                if (logLimiter.isFirst(LogEvent.TYPE_NOT_STORABLE)) {
+                    LogEvent.TYPE_NOT_STORABLE
+                            .on(log)
+                            .log("Topic '{}' works in local mode only: {}", topic, e.getMessage());
+                }
             }
             isChecked = !strict;
         }
 
         /** Logs the first mutable value of the type that local mode cannot copy. */
         void reportSharing(String topic, T value, @Nullable String reason) {
-            if (!hasReportedUnstorable) {
+            if (!logLimiter.hasLogged(LogEvent.TYPE_NOT_STORABLE)) {
                 testEncode(topic, value);
             }
-            if (!hasReportedSharing.getAndSet(true)) {
+            if (logLimiter.isFirst(LogEvent.TYPE_MUTABLE)) {
                 LogEvent.TYPE_MUTABLE
                         .on(log)
                         .log(
@@ -97,10 +96,10 @@ public final class SharedFormats {
 
         /** Logs the first value of the type that keeps its elements in the store, but then behaves differently. */
         void checkBehaviour(String topic, T value, byte[] bytes) {
-            Content content = hasReportedConversion.get() ? null : Content.of(value);
+            Content content = logLimiter.hasLogged(LogEvent.TYPE_CONVERTED) ? null : Content.of(value);
             if (content != null && content.hasBehaviour()) {
                 content.behaviourMissingFrom(format.decode(bytes))
-                        .filter(loss -> !hasReportedConversion.getAndSet(true))
+                        .filter(loss -> logLimiter.isFirst(LogEvent.TYPE_CONVERTED))
                         .ifPresent(loss -> LogEvent.TYPE_CONVERTED
                                 .on(log)
                                 .log(

@@ -1,12 +1,12 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +20,12 @@ public final class CallResults {
     private static final Set<String> PUBLISHERS =
             Set.of("org.reactivestreams.Publisher", Flow.Publisher.class.getName());
 
-    /** Holds true for a type whose work cannot be awaited, until it is reported. */
-    private static final ClassValue<AtomicBoolean> UNREPORTED = new ClassValue<>() {
+    private static final LogLimiter LOG_LIMITER = new LogLimiter();
+
+    private static final ClassValue<Boolean> IS_ASYNCHRONOUS = new ClassValue<>() {
         @Override
-        protected AtomicBoolean computeValue(Class<?> type) {
-            return new AtomicBoolean(Future.class.isAssignableFrom(type) || isPublisher(type));
+        protected Boolean computeValue(Class<?> type) {
+            return Future.class.isAssignableFrom(type) || isPublisher(type);
         }
     };
 
@@ -36,9 +37,10 @@ public final class CallResults {
             return true;
         }
         if (result != null
-                && UNREPORTED.get(result.getClass()).get()
+                && IS_ASYNCHRONOUS.get(result.getClass())
                 && !(result instanceof Future<?> future && future.isDone())
-                && UNREPORTED.get(result.getClass()).getAndSet(false)) {
+                && LOG_LIMITER.isFirst(
+                        LogEvent.RESULT_NOT_AWAITED, result.getClass().getName())) {
             LogEvent.RESULT_NOT_AWAITED
                     .on(log)
                     .log(

@@ -1,11 +1,7 @@
 package io.distsync.internal.write;
 
 import io.distsync.internal.concurrent.EventLoops;
-import io.distsync.internal.context.Dispatcher;
 import io.distsync.internal.log.LogEvent;
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,10 +10,6 @@ final class BlockingWrites {
 
     private static final Logger log = LoggerFactory.getLogger(BlockingWrites.class);
 
-    /** A service shares its dispatcher with its transactions. */
-    private static final Set<Dispatcher> WARNED =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
     private BlockingWrites() {}
 
     static void check(WriteOperation<?, ?> write) {
@@ -25,7 +17,7 @@ final class BlockingWrites {
         Thread thread = Thread.currentThread();
         if (client.isRemote()
                 && EventLoops.isNonBlocking(thread)
-                && WARNED.add(client.context().dispatcher())) {
+                && client.context().logLimiter().isFirst(LogEvent.WRITE_BLOCKS_EVENT_LOOP)) {
             LogEvent.WRITE_BLOCKS_EVENT_LOOP
                     .on(log)
                     .log(

@@ -12,11 +12,10 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.version.Version;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,7 @@ final class DefaultModeBackend extends ForwardingSyncBackend {
     /** Counters are ordinary topics without an owner. */
     private static final String COUNTERS = "counter:";
 
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     DefaultModeBackend(SyncBackend backend) {
         super(backend);
@@ -61,8 +60,7 @@ final class DefaultModeBackend extends ForwardingSyncBackend {
     }
 
     private void warnOnce(String topic) {
-        String kind = kindOf(topic);
-        if (!warned.contains(kind) && warned.add(kind)) {
+        if (logLimiter.isFirst(LogEvent.MODE_NOT_SET, kindOf(topic))) {
             LogEvent.MODE_NOT_SET
                     .on(log)
                     .log(

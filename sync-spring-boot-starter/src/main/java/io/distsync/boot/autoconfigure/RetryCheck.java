@@ -3,10 +3,9 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
@@ -28,7 +27,7 @@ final class RetryCheck implements ApplicationListener<MethodRetryEvent> {
     private static final ExceptionTypeFilter UNKNOWN =
             new ExceptionTypeFilter(List.of(OutcomeUnknownException.class), List.of());
 
-    private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     @Override
     public void onApplicationEvent(MethodRetryEvent event) {
@@ -45,7 +44,9 @@ final class RetryCheck implements ApplicationListener<MethodRetryEvent> {
         if (retry == null) {
             retry = AnnotatedElementUtils.findMergedAnnotation(target.getClass(), Retryable.class);
         }
-        if (retry != null && retriesByAccident(retry, failure) && reported.add(method)) {
+        if (retry != null
+                && retriesByAccident(retry, failure)
+                && logLimiter.isFirst(LogEvent.UNKNOWN_OUTCOME_RETRIED, method)) {
             LogEvent.UNKNOWN_OUTCOME_RETRIED
                     .on(log)
                     .log(

@@ -1,8 +1,10 @@
 package io.distsync.boot.web;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.read.ViewReader;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -39,7 +41,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     private final Scheduler timer;
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
-    private final AtomicBoolean quiet = new AtomicBoolean();
+    private final LogLimiter logLimiter = new LogLimiter();
     private volatile boolean running;
     private volatile boolean stopped;
 
@@ -58,8 +60,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
 
     private void logFailure(SyncStream<?> source, Throwable cause) {
         String topic = source.source().topic().name();
-        if (quiet.compareAndSet(false, true)) {
-            timer.schedule(() -> quiet.set(false), QUIET_AFTER_FAILURE);
+        if (logLimiter.isDue(LogEvent.STREAM_FAILED, TimeSource.system().nanos(), QUIET_AFTER_FAILURE)) {
             LogEvent.STREAM_FAILED
                     .on(log)
                     .setCause(cause)

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
     private final LiveEnvironment live;
     private final ApplicationContext context;
     private final Map<String, PropertiesType> types = new ConcurrentHashMap<>();
-    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final LogLimiter logLimiter = new LogLimiter();
 
     /** The inputs of the latest binding of each bean. */
     private volatile Map<String, List<String>> boundInputs = new ConcurrentHashMap<>();
@@ -104,7 +105,10 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
             }
             // The injected values and the callbacks of a bean that is not simple may depend on any property.
             boolean affected = !inputs.equals(bound.remove(name)) || !type.simple();
-            if (affected && rebinder.rebind(name) && type.method() == BindMethod.JAVA_BEAN && reported.add(name)) {
+            if (affected
+                    && rebinder.rebind(name)
+                    && type.method() == BindMethod.JAVA_BEAN
+                    && logLimiter.isFirst(LogEvent.CONFIG_REBOUND, name)) {
                 exposed.add(type.type().getName());
             }
             bound.put(name, inputs);

@@ -2,10 +2,10 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.internal.method.JobResult;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +26,15 @@ final class BodyTransaction implements MethodInterceptor {
 
     private final JobRun run;
     private final @Nullable JobTransactions transactions;
-    private final AtomicBoolean warned;
+    private final LogLimiter logLimiter;
     private boolean uncommitted;
     private @Nullable Throwable failure;
 
-    /** @param warned whether an earlier run of the job has reported a commit without the finish */
-    BodyTransaction(JobRun run, @Nullable JobTransactions transactions, AtomicBoolean warned) {
+    /** @param logLimiter the limiter that all runs of the job share */
+    BodyTransaction(JobRun run, @Nullable JobTransactions transactions, LogLimiter logLimiter) {
         this.run = run;
         this.transactions = transactions;
-        this.warned = warned;
+        this.logLimiter = logLimiter;
     }
 
     @Override
@@ -64,7 +64,10 @@ final class BodyTransaction implements MethodInterceptor {
 
     /** Reports once for each job that its work has committed without the finish. */
     void warnUnlessJoined() {
-        if (run instanceof RunState state && !state.isJoined() && !state.isSkipped() && !warned.getAndSet(true)) {
+        if (run instanceof RunState state
+                && !state.isJoined()
+                && !state.isSkipped()
+                && logLimiter.isFirst(LogEvent.JOBS_AT_LEAST_ONCE)) {
             LogEvent.JOBS_AT_LEAST_ONCE
                     .on(log)
                     .log(

@@ -6,6 +6,7 @@ import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.SyncLifecycleProperties;
 import io.distsync.boot.internal.TestClockCustomizer;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -184,7 +184,7 @@ final class DeclaredJobs implements DisposableBean {
             RollbackRules.warnOfExemptions(method);
         }
         boolean keepAlive = beans.getBean(SyncLifecycleProperties.class).keepAlive();
-        return new MethodTask(method, beans, jobs, scheduler, keepAlive, lock, testClock, new AtomicBoolean());
+        return new MethodTask(method, beans, jobs, scheduler, keepAlive, lock, testClock, new LogLimiter());
     }
 
     private void schedule(Plan plan, @Nullable ShardGroup group, JobTask task) {

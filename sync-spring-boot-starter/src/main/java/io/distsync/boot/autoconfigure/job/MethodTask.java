@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.internal.method.JobCall;
 import io.distsync.error.SyncException;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.job.JobRun;
 import io.distsync.job.JobStatus;
@@ -13,7 +14,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ record MethodTask(
         boolean keepAlive,
         @Nullable FormerLock lock,
         boolean testClock,
-        AtomicBoolean warnedOfRepeats)
+        LogLimiter logLimiter)
         implements JobTask {
 
     private static final Logger log = LoggerFactory.getLogger(MethodTask.class);
@@ -68,7 +68,7 @@ record MethodTask(
     private boolean call(JobRun run, JobTarget target) throws Exception {
         JobTransactions transactions =
                 beans.getBeanProvider(JobTransactions.class).getIfAvailable();
-        BodyTransaction transaction = new BodyTransaction(run, transactions, warnedOfRepeats);
+        BodyTransaction transaction = new BodyTransaction(run, transactions, logLimiter);
         JobCall call = new JobCall(run, method.method(), transaction, testClock);
         try {
             // Reactive advice, such as a transaction, can call the body on another thread.

@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.method;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.message.Text;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -20,9 +21,7 @@ final class WatchedTransaction implements TransactionSynchronization {
     /* Threads. Any thread may release a lock. Only the thread of the transaction does anything else. */
 
     private static final Logger log = LoggerFactory.getLogger(WatchedTransaction.class);
-    private static final int MAX_REPORTS = 100;
-    private static final Set<String> REPORTED_WRITES = ConcurrentHashMap.newKeySet();
-    private static final Set<String> REPORTED_LOCKS = ConcurrentHashMap.newKeySet();
+    private static final LogLimiter LOG_LIMITER = new LogLimiter();
 
     private final @Nullable String method = TransactionSynchronizationManager.getCurrentTransactionName();
     private final List<Runnable> checks = new ArrayList<>();
@@ -108,7 +107,7 @@ final class WatchedTransaction implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         String lock = releasedLock;
-        if (lock != null && isFirst(REPORTED_LOCKS, lock)) {
+        if (lock != null && isFirst(LogEvent.LOCK_RELEASED_EARLY, lock)) {
             LogEvent.LOCK_RELEASED_EARLY
                     .on(log)
                     .log(
@@ -128,7 +127,7 @@ final class WatchedTransaction implements TransactionSynchronization {
     }
 
     private void reportWritesAfter(long earlierWrites) {
-        if (writes > earlierWrites && isFirst(REPORTED_WRITES, lastWritten)) {
+        if (writes > earlierWrites && isFirst(LogEvent.WRITE_NOT_ROLLED_BACK, lastWritten)) {
             LogEvent.WRITE_NOT_ROLLED_BACK
                     .on(log)
                     .log(
@@ -141,8 +140,8 @@ final class WatchedTransaction implements TransactionSynchronization {
     }
 
     /** A {@code TransactionTemplate} has no method, so the start of a name such as {@code order:42} stands for it. */
-    private boolean isFirst(Set<String> reported, String name) {
-        return reported.size() < MAX_REPORTS && reported.add(method != null ? method : name.split(":", 2)[0]);
+    private boolean isFirst(LogEvent event, String name) {
+        return LOG_LIMITER.isFirst(event, method != null ? method : name.split(":", 2)[0]);
     }
 
     private String describe() {

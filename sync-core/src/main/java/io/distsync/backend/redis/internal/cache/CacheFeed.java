@@ -13,6 +13,7 @@ import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.script.CacheScripts;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisChannelHandler;
@@ -54,7 +55,7 @@ final class CacheFeed {
     private final StripeTracker tracker;
     private final Mailbox mailbox = Mailbox.direct(this::failAll);
     private final IdentityHashMap<Server, Link> links = new IdentityHashMap<>();
-    private boolean warned;
+    private final LogLimiter logLimiter = new LogLimiter();
     private boolean closed;
 
     CacheFeed(
@@ -121,8 +122,9 @@ final class CacheFeed {
 
     private void warnAboutPolicy(ServerInfo info) {
         String policy = info.fields().getOrDefault("maxmemory_policy", "unknown");
-        if (settings.holdsState() && !warned && !SAFE_POLICIES.contains(policy)) {
-            warned = true;
+        if (settings.holdsState()
+                && !SAFE_POLICIES.contains(policy)
+                && logLimiter.isFirst(RedisLogEvent.CACHE_EVICTION_POLICY)) {
             RedisLogEvent.CACHE_EVICTION_POLICY
                     .on(log)
                     .log(
