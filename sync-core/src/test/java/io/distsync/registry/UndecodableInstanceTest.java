@@ -57,12 +57,12 @@ class UndecodableInstanceTest {
         store.close();
     }
 
-    private void assertReported(int times) {
+    private void assertLoggedOnceAndCounted(int times) {
         assertThat(counted).hasSize(times).containsOnly("registry:orders");
         assertThat(logged.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .filteredOn(line -> line.contains("key 'bad'") && line.contains("registry:orders"))
-                .hasSize(times);
+                .hasSize(1);
     }
 
     @Test
@@ -70,7 +70,7 @@ class UndecodableInstanceTest {
         registry.register(INSTANCE);
         foreign.put("bad", "no instance");
         assertThat(registry.fetch("orders").all()).containsExactly(INSTANCE);
-        assertReported(1);
+        assertLoggedOnceAndCounted(1);
     }
 
     @Test
@@ -89,13 +89,13 @@ class UndecodableInstanceTest {
         ServiceView view = registry.instances("orders");
         eventually().until(() -> view.find("good").isPresent());
         assertThat(view.all()).containsExactly(INSTANCE);
-        assertReported(1);
+        assertLoggedOnceAndCounted(1);
 
         foreign.put("bad", "no instance either");
         registry.register(INSTANCE.withId("later"));
         eventually().until(() -> view.find("later").isPresent());
         assertThat(view.all()).hasSize(2);
-        assertReported(2);
+        assertLoggedOnceAndCounted(2);
     }
 
     @Test

@@ -48,7 +48,10 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.listener.starts_late",
             Level.INFO,
             "a new listener could not wait for the first load of its view; the line gives the reason"),
-    VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
+    VALUE_UNDECODABLE(
+            "sync.value.undecodable",
+            Level.ERROR,
+            "the codec cannot read a stored value; logged once a minute per topic, and otherwise at DEBUG"),
     TYPE_MUTABLE("sync.type.mutable", Level.WARN, "local mode cannot copy a mutable value, so all callers share it"),
     TYPE_CONVERTED(
             "sync.type.converted",
