@@ -22,11 +22,15 @@ public final class Dispatcher implements Executor {
      * therefore starts with one thread per processor. While tasks are queued, a watchdog on the service's timer checks
      * the progress. If no task has started since the last check, all threads are blocked, and the pool grows by half.
      * Every thread ends after it has been idle for KEEP_ALIVE.
+     *
+     * The Callbacks of a recipe add a thread whenever a task is queued. Busy listeners keep this queue filled, so that rule
+     * would add threads that only take the processors from the writers.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
     private static final Duration WATCHDOG_INTERVAL = Duration.ofMillis(10);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+    private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofSeconds(1);
     private static final int MAX_THREADS = 4_096;
 
     private final int baseThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
@@ -113,7 +117,14 @@ public final class Dispatcher implements Executor {
         startedAtLastCheck = started;
         int size = pool.getCorePoolSize();
         if (stuck && size < MAX_THREADS) {
-            pool.setCorePoolSize(Math.min(MAX_THREADS, size + Math.max(1, size / 2)));
+            try {
+                pool.setCorePoolSize(Math.min(MAX_THREADS, size + Math.max(1, size / 2)));
+            } catch (OutOfMemoryError noThread) {
+                pool.setCorePoolSize(size); // Below its core size, the pool would fail each new task.
+                timer.schedule(this::checkProgress, NO_THREAD_RETRY_DELAY);
+                logFailure(noThread);
+                return;
+            }
         } else if (pool.getQueue().isEmpty() && size > baseThreads) {
             pool.setCorePoolSize(baseThreads);
         }

@@ -8,7 +8,8 @@ import org.slf4j.event.Level;
  * table.
  */
 public enum LogEvent implements DocumentedLogEvent {
-    DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
+    DISPATCHER_FAILED(
+            "sync.dispatcher.failed", Level.ERROR, "a bug in the library, or the process cannot start a thread"),
     LISTENERS_INTERRUPTED(
             "sync.listeners.interrupted",
             Level.WARN,
