@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,8 @@ public final class Dispatcher implements Executor {
      * A blocked callback must not delay other callbacks, but one thread per listener would be too many. The pool
      * therefore starts with one thread per processor. While tasks are queued, a watchdog on the service's timer checks
      * the progress. If no task has started since the last check, all threads are blocked, and the pool grows by half.
+     * Callbacks that block briefly, as for a query, keep starting tasks. The pool therefore also grows if tasks stay queued
+     * while its threads leave the processors idle.
      * Every thread ends after it has been idle for KEEP_ALIVE.
      *
      * The Callbacks of a recipe add a thread whenever a task is queued. Busy listeners keep this queue filled, so that rule
@@ -33,16 +36,29 @@ public final class Dispatcher implements Executor {
     private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofSeconds(1);
     private static final int MAX_THREADS = 4_096;
 
+    /** Two checks span a tick of the coarsest clock for processor time, that of Windows. */
+    private static final int CHECKS_PER_SAMPLE = 2;
+
+    /** Threads that together use less than a quarter of one processor count as blocked. */
+    private static final long MIN_BUSY_NANOS = WATCHDOG_INTERVAL.toNanos() * CHECKS_PER_SAMPLE / 4;
+
     private final int baseThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
     private final ThreadPoolExecutor pool;
     private final Scheduler timer;
     private final LongAdder startedTasks = new LongAdder();
     private final AtomicBoolean watchdogScheduled = new AtomicBoolean();
-    private long startedAtLastCheck; // confined to the timer thread
+    private final LongSupplier usedNanos;
+
+    // These fields are confined to the timer thread.
+    private long startedAtLastCheck;
+    private int queuedAtLastCheck;
+    private long checksBehind;
 
     /** Creates a pool without threads. The timer runs its watchdog. */
     public Dispatcher(String threadPrefix, Scheduler timer) {
         this.timer = timer;
+        ProcessorTime processorTime = new ProcessorTime();
+        usedNanos = processorTime::takeNanos;
         AtomicInteger number = new AtomicInteger();
         pool = new ThreadPoolExecutor(
                 baseThreads,
@@ -51,7 +67,8 @@ public final class Dispatcher implements Executor {
                 TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
                 task -> {
-                    Thread thread = new Worker(this, task, threadPrefix + number.incrementAndGet());
+                    Thread thread = new Worker(
+                            this, () -> processorTime.measure(task), threadPrefix + number.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
@@ -61,6 +78,12 @@ public final class Dispatcher implements Executor {
 
     /** Creates a dispatcher on the given pool, so that a test decides when each task runs. */
     public Dispatcher(ThreadPoolExecutor pool, Scheduler timer) {
+        this(pool, timer, () -> Long.MAX_VALUE);
+    }
+
+    /** @param usedNanos returns the processor time that the threads have used since its last call */
+    Dispatcher(ThreadPoolExecutor pool, Scheduler timer, LongSupplier usedNanos) {
+        this.usedNanos = usedNanos;
         this.pool = pool;
         this.timer = timer;
     }
@@ -112,11 +135,8 @@ public final class Dispatcher implements Executor {
     }
 
     private void checkProgress() {
-        long started = startedTasks.sum();
-        boolean stuck = started == startedAtLastCheck && !pool.getQueue().isEmpty();
-        startedAtLastCheck = started;
         int size = pool.getCorePoolSize();
-        if (stuck && size < MAX_THREADS) {
+        if (isBlocked() && size < MAX_THREADS) {
             try {
                 pool.setCorePoolSize(Math.min(MAX_THREADS, size + Math.max(1, size / 2)));
             } catch (OutOfMemoryError noThread) {
@@ -132,6 +152,18 @@ public final class Dispatcher implements Executor {
         if (!pool.getQueue().isEmpty() || pool.getCorePoolSize() > baseThreads) {
             scheduleWatchdog();
         }
+    }
+
+    private boolean isBlocked() {
+        long started = startedTasks.sum() - startedAtLastCheck;
+        int queued = pool.getQueue().size();
+        checksBehind = queued > 0 && started < queuedAtLastCheck ? checksBehind + 1 : 0;
+        startedAtLastCheck += started;
+        queuedAtLastCheck = queued;
+        // The first sample of a backlog only marks its start.
+        boolean idle =
+                checksBehind % CHECKS_PER_SAMPLE == 1 && usedNanos.getAsLong() < MIN_BUSY_NANOS && checksBehind > 1;
+        return idle || (started == 0 && queued > 0);
     }
 
     /** Handles a task that the closed pool will not run. Runs a completion, and returns true for any other task. */

@@ -29,8 +29,8 @@ public final class Callbacks implements Executor, AutoCloseable {
      * Threads. Any thread may add a task. While tasks are queued, one spare worker is on its way. A worker requests the
      * next spare before it runs a task, because that task may block.
      *
-     * The Dispatcher of a service adds threads only when no task starts any more. With that rule, the loss of a lock would
-     * wait behind callbacks that each block briefly.
+     * The Dispatcher of a service first watches its threads for some milliseconds, because most listeners do not block. Jobs,
+     * cache loaders and event handlers usually do, and the loss of a lock must not wait behind them.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
