@@ -98,11 +98,6 @@ final class BindProblems implements PlaceholdersResolver {
                         thrown.getMessage(), thrown.getClass().getName()));
     }
 
-    /** Describes a failure of a property source, whose message may quote the value. */
-    static String unreadable(RuntimeException failure) {
-        return "cannot be read: " + failure.getClass().getName();
-    }
-
     private List<String> describe(List<ObjectError> errors) {
         return errors.stream().map(this::describe).sorted().limit(MAX_PROBLEMS).toList();
     }

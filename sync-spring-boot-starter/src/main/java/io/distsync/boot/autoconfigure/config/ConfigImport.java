@@ -44,7 +44,8 @@ final class ConfigImport {
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
     private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
-    private static final String MAX_VERSIONS = SyncConfigProperties.PREFIX + ".max-versions";
+    private static final String SETTINGS = "sync.config";
+    private static final String MAX_VERSIONS = SETTINGS + ".max-versions";
 
     /** Part of the stored format of {@link SyncConfig}. */
     private static final String TOPIC_PREFIX = "config:";
@@ -71,10 +72,10 @@ final class ConfigImport {
             ImportLoader.Marker marker,
             @Nullable Codec codec) {
         Binder binder = Binder.get(environment);
-        String name = marker.location().getNonPrefixedValue(ImportResolver.PREFIX);
+        String name = marker.location().getNonPrefixedValue(DocumentSources.PREFIX);
         String[] active = environment.getActiveProfiles();
         this.startup = startup;
-        this.properties = binder.bindOrCreate(SyncConfigProperties.PREFIX, SyncConfigProperties.class);
+        this.properties = binder.bindOrCreate(SETTINGS, SyncConfigProperties.class);
         this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
         this.optional = marker.location().isOptional()
                 || binder.bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
@@ -85,7 +86,8 @@ final class ConfigImport {
         this.restore = StartupRestore.of(environment);
         this.sources = new DocumentSources(
                 environment.getPropertySources(),
-                marker,
+                marker.getName(),
+                earlyReads,
                 application,
                 KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
                 ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));

@@ -28,6 +28,9 @@ final class DocumentSources {
 
     /* Threads. The monitor guards the maps and the changes of the environment. It is never held while a value is read. */
 
+    /** Begins the location of the import, and the name of each source. */
+    static final String PREFIX = "sync:";
+
     private final String marker;
     private final String namePrefix;
     private final KeyRule keys;
@@ -48,19 +51,20 @@ final class DocumentSources {
 
     DocumentSources(
             MutablePropertySources environment,
-            ImportLoader.Marker marker,
+            String marker,
+            EarlyReads earlyReads,
             String application,
             KeyRule keys,
             ConfigSnapshot initial) {
         this.environment = environment;
-        this.marker = marker.getName();
-        this.earlyReads = marker.earlyReads();
-        this.namePrefix = ImportResolver.PREFIX + application + "/";
+        this.marker = marker;
+        this.earlyReads = earlyReads;
+        this.namePrefix = PREFIX + application + "/";
         this.keys = keys;
         this.installed = initial;
         initial.documents().forEach(document -> recent.put(document.profile(), source(document)));
         placed.putAll(recent);
-        sources(initial).forEach(source -> environment.addBefore(marker.getName(), source));
+        sources(initial).forEach(source -> environment.addBefore(marker, source));
     }
 
     ConfigSnapshot installed() {

@@ -8,11 +8,9 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 /** Resolves {@code sync:} and {@code sync:APPLICATION} in {@code spring.config.import}. */
 final class ImportResolver implements ConfigDataLocationResolver<ImportResource> {
 
-    static final String PREFIX = "sync:";
-
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(PREFIX);
+        return location.hasPrefix(DocumentSources.PREFIX);
     }
 
     @Override

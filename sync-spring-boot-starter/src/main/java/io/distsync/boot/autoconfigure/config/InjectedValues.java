@@ -172,7 +172,7 @@ final class InjectedValues {
         } catch (InvalidConfigException e) {
             return Optional.of(String.join("; ", e.problems()));
         } catch (RuntimeException e) {
-            return Optional.of(BindProblems.unreadable(e));
+            return Optional.of(Placeholders.unreadable(e));
         }
     }
 

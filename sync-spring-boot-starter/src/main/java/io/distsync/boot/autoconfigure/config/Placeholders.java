@@ -63,10 +63,15 @@ final class Placeholders {
             } catch (InvalidConfigException e) {
                 return Optional.of(key + ": " + e.getMessage());
             } catch (RuntimeException e) {
-                return Optional.of(key + ": " + BindProblems.unreadable(e));
+                return Optional.of(key + ": " + unreadable(e));
             }
         }
         return Optional.empty();
+    }
+
+    /** Describes a failure of a property source, whose message may quote the value. */
+    static String unreadable(RuntimeException failure) {
+        return "cannot be read: " + failure.getClass().getName();
     }
 
     /** Descends into the value itself, because the parser's own recursion would hide the level. */

@@ -91,7 +91,7 @@ final class Preview {
         List<String> values = new ArrayList<>();
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> local
-                    && !source.getName().startsWith(ImportResolver.PREFIX)) {
+                    && !source.getName().startsWith(DocumentSources.PREFIX)) {
                 Stream.of(local.getPropertyNames())
                         .map(key -> textOf(local, key))
                         .filter(Placeholders::occurIn)

@@ -53,7 +53,7 @@ final class ResolvedTexts {
             return Placeholders.LENIENT.replacePlaceholders(
                     text, name -> name.startsWith(RANDOM_PREFIX) ? name : preview.lookUp(name));
         } catch (RuntimeException e) {
-            return BindProblems.unreadable(e);
+            return Placeholders.unreadable(e);
         }
     }
 }
