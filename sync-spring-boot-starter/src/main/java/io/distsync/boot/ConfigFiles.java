@@ -1,5 +1,10 @@
 package io.distsync.boot;
 
+import io.distsync.boot.internal.config.file.FileDecoder;
+import io.distsync.boot.internal.config.file.FileEntries;
+import io.distsync.boot.internal.config.file.JsonFileParser;
+import io.distsync.boot.internal.config.file.PropertiesParser;
+import io.distsync.boot.internal.config.file.YamlParser;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
 import java.nio.charset.Charset;

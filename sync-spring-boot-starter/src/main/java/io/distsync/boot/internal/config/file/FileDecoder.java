@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Converts the bytes of a file to text with {@code \n} as the line separator. It never guesses a code page. */
-final class FileDecoder {
+public final class FileDecoder {
 
     /** UTF-32LE precedes UTF-16LE, whose byte-order mark is a prefix of its own. */
     private static final List<Charset> UNICODE = Stream.of("UTF-32BE", "UTF-32LE", "UTF-16BE", "UTF-16LE", "UTF-8")
@@ -26,7 +26,7 @@ final class FileDecoder {
 
     private FileDecoder() {}
 
-    static String decode(byte[] content, Charset fallback, FileEntries entries) {
+    public static String decode(byte[] content, Charset fallback, FileEntries entries) {
         Charset charset =
                 UNICODE.stream().filter(it -> beginsIn(it, content)).findFirst().orElse(fallback);
         CharsetDecoder decoder = charset.newDecoder();

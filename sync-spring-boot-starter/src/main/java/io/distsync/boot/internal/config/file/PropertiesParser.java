@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -15,7 +15,7 @@ import org.springframework.util.StringUtils;
  * trailing whitespace, and rejects lines that {@code Properties} would silently misread. It also supports Spring Boot's
  * extensions: {@code #---} between documents, and {@code hosts[]=a,b} for a list.
  */
-final class PropertiesParser {
+public final class PropertiesParser {
 
     private static final Pattern KEY_AND_SEPARATOR = Pattern.compile("(?:[^\\\\=:\\s]++|\\\\.)*+\\s*?[=:\\t]");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|[tnrf\\\\=:#!,'\" \\t])?");
@@ -28,7 +28,7 @@ final class PropertiesParser {
 
     private PropertiesParser() {}
 
-    static void parse(String text, FileEntries entries) {
+    public static void parse(String text, FileEntries entries) {
         List<String> lines = text.lines().toList();
         String commentPrefix = "";
         boolean separated = false;

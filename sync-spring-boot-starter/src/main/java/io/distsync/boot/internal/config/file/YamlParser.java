@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * Flattens the documents of a YAML file to the keys that Spring Boot would use. It constructs no objects, and scalars keep their
  * text: {@code 1.10} and {@code no} do not become {@code 1.1} and {@code false}.
  */
-final class YamlParser {
+public final class YamlParser {
 
     /** Aliases can make a small file expand exponentially, or refer to itself. */
     private static final int MAX_NODES = 100_000;
@@ -43,7 +43,7 @@ final class YamlParser {
         this.entries = entries;
     }
 
-    static void parse(String text, FileEntries entries) {
+    public static void parse(String text, FileEntries entries) {
         YamlParser parser = new YamlParser(entries);
         for (Node root : parser.compose(text)) {
             parser.flatten("", parser.mapping(root), 0);

@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import java.util.HashMap;
 import java.util.HashSet;

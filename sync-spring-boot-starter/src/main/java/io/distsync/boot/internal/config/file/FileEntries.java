@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import io.distsync.config.InvalidConfigException;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /** Collects the properties of one file within its limits, and creates the exceptions that point into it. */
-final class FileEntries {
+public final class FileEntries {
 
     static final int MAX_DEPTH = 64;
 
@@ -50,7 +50,7 @@ final class FileEntries {
 
     private record Definition(String key, String value, int line) {}
 
-    FileEntries(String file) {
+    public FileEntries(String file) {
         this.file = file;
     }
 
@@ -100,7 +100,7 @@ final class FileEntries {
         }
     }
 
-    Map<String, String> values() {
+    public Map<String, String> values() {
         endDocument();
         if (documents.isEmpty()) {
             // Otherwise, the empty file of a failed export could replace a whole document.
@@ -115,7 +115,7 @@ final class FileEntries {
         return DocumentLayers.merge(documents, this);
     }
 
-    Set<String> lists() {
+    public Set<String> lists() {
         return Collections.unmodifiableSet(lists);
     }
 
@@ -167,7 +167,7 @@ final class FileEntries {
         return new InvalidConfigException(List.of(file + ", line " + line + ": " + description));
     }
 
-    InvalidConfigException problem(String description) {
+    public InvalidConfigException problem(String description) {
         return new InvalidConfigException(List.of(file + ": " + description));
     }
 }

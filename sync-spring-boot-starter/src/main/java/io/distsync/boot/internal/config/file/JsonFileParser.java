@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.config.file;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -9,7 +9,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 
 /** Flattens a JSON object to the keys that the same YAML would have. Numbers keep their text. */
-final class JsonFileParser {
+public final class JsonFileParser {
 
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -22,7 +22,7 @@ final class JsonFileParser {
     }
 
     /** Omits the messages of Jackson's syntax errors, because they quote the file. */
-    static void parse(String text, FileEntries entries) {
+    public static void parse(String text, FileEntries entries) {
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
             new JsonFileParser(parser, entries).parseRoot();
         } catch (StreamConstraintsException e) {
