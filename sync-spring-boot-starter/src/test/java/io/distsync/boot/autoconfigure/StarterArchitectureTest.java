@@ -17,6 +17,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
+import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.internal.backend.SimulatedConnection;
 import java.util.Set;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -88,6 +90,9 @@ class StarterArchitectureTest {
                     belongToAnyOf(
                             SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class, SyncAotProcessor.class),
                     resideInAPackage("io.distsync.boot.internal.*"))
+            .ignoreDependency(
+                    resideInAPackage("io.distsync.boot.internal.config.*"),
+                    belongToAnyOf(SyncConfigProperties.class, SyncConfigEndpointProperties.class))
             .because("a package in a cycle can neither be understood nor moved");
 
     @ArchTest

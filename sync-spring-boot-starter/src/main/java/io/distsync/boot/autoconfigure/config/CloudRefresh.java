@@ -1,6 +1,8 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.backend.Subscription;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
+import io.distsync.boot.internal.config.validation.PropertiesBinder;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.time.Scheduler;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.boot.internal.config.binding.PropertiesType;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import java.util.ArrayList;

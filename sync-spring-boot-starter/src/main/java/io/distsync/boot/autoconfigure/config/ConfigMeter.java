@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
 import io.distsync.boot.autoconfigure.metrics.MeterTag;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;

@@ -1,6 +1,18 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.internal.config.binding.BeanOrigins;
+import io.distsync.boot.internal.config.endpoint.ChangeHints;
+import io.distsync.boot.internal.config.endpoint.ConfigSection;
+import io.distsync.boot.internal.config.endpoint.DocumentDescriber;
+import io.distsync.boot.internal.config.endpoint.SyncConfigEndpoint;
+import io.distsync.boot.internal.config.importing.CacheFile;
+import io.distsync.boot.internal.config.importing.ConfigImport;
+import io.distsync.boot.internal.config.importing.ImportListener;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
+import io.distsync.boot.internal.config.importing.StartupValidator;
+import io.distsync.boot.internal.config.validation.AnnotatedBeans;
+import io.distsync.boot.internal.config.validation.BindingPolicy;
 import io.distsync.boot.internal.endpoint.UnknownFieldsAdvisor;
 import io.distsync.config.SyncConfig;
 import io.distsync.time.TimeSource;

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.internal.config.document.KeyRule;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.List;

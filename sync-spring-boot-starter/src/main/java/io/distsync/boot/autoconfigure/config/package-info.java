@@ -1,4 +1,4 @@
-/** The {@code sync:} import, {@link io.distsync.boot.LiveProperties} and the {@code syncconfig} endpoint. */
+/** Auto-configuration for the {@code sync:} import, {@link io.distsync.boot.LiveProperties} and their endpoint. */
 @NullMarked
 package io.distsync.boot.autoconfigure.config;
 

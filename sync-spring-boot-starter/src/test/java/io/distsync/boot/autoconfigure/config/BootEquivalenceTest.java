@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.autoconfigure.config.GeneratedProperties.Root;
 import io.distsync.boot.autoconfigure.config.GeneratedProperties.Style;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
+import io.distsync.boot.internal.config.importing.StartupValidator;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.testsupport.random.RandomTrials;

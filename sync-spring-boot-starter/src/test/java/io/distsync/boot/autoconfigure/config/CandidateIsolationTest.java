@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.LiveProperties;
+import io.distsync.boot.internal.config.endpoint.ChangeHints;
+import io.distsync.boot.internal.config.importing.ConfigImport;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
+import io.distsync.boot.internal.config.importing.StartupValidator;
+import io.distsync.boot.internal.config.validation.BindingPolicy;
+import io.distsync.boot.internal.config.validation.PropertiesBinder;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.SyncConfig;

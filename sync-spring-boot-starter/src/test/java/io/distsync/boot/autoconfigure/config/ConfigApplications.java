@@ -5,6 +5,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import io.distsync.boot.ConfigFiles;
 import io.distsync.boot.LiveProperties;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigResult;
 import io.distsync.config.ConfigStatus;

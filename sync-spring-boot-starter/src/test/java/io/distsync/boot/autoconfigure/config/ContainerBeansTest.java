@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.LiveProperties;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.config.importing.StartupValidator;
+import io.distsync.boot.internal.config.validation.PropertiesBinder;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;

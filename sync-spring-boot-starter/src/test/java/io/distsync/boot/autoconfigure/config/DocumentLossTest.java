@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.StatusSection.Report;
+import io.distsync.boot.internal.config.endpoint.ConfigSection;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Files;

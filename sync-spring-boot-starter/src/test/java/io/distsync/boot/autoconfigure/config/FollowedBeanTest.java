@@ -3,6 +3,11 @@ package io.distsync.boot.autoconfigure.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.LiveProperties;
+import io.distsync.boot.internal.config.endpoint.ChangeHints;
+import io.distsync.boot.internal.config.importing.ConfigImport;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
+import io.distsync.boot.internal.config.importing.StartupValidator;
+import io.distsync.boot.internal.config.validation.BindingPolicy;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import jakarta.annotation.PostConstruct;

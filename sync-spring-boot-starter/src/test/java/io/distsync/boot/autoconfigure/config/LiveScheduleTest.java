@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.config.ConfigApplications.App;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
+import io.distsync.boot.internal.config.importing.LiveEnvironment;
 import io.distsync.job.JobOutcome;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.internal.StoreOrigin;
+import io.distsync.boot.internal.config.endpoint.ConfigSection;
+import io.distsync.boot.internal.config.importing.ImportException;
 import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
@@ -49,7 +51,8 @@ class RedisImportTest extends ConfigApplications {
     private static final String IMPORT = "--spring.config.import=sync:";
     private static final String OPTIONAL = "--spring.config.import=optional:sync:";
     private static final String IMPATIENT = "--sync.config.import-timeout=100ms";
-    private static final String LOG_INFO = "--logging.level.io.distsync.boot.autoconfigure.config.ConfigImport=info";
+    private static final String LOG_INFO =
+            "--logging.level.io.distsync.boot.internal.config.importing.ConfigImport=info";
 
     private static RedisServer server;
 

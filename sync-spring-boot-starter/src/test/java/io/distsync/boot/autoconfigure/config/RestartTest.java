@@ -11,6 +11,8 @@ import io.distsync.boot.autoconfigure.config.ContainerBeansTest.RemoteConfigurat
 import io.distsync.boot.autoconfigure.config.ContainerBeansTest.Unused;
 import io.distsync.boot.autoconfigure.config.RedisImportTest.WithRedis;
 import io.distsync.boot.autoconfigure.config.WrappedSourcesTest.WithJasypt;
+import io.distsync.boot.internal.config.endpoint.ConfigSection;
+import io.distsync.boot.internal.config.importing.ConfigImport;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;

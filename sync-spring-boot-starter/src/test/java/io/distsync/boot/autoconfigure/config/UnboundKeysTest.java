@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.config.ContainerBeansTest.Greeter;
 import io.distsync.boot.autoconfigure.config.ContainerBeansTest.RemoteConfiguration;
+import io.distsync.boot.internal.config.importing.StartupValidator;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import java.time.Instant;

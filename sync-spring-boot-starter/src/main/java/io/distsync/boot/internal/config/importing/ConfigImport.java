@@ -1,0 +1,444 @@
+package io.distsync.boot.internal.config.importing;
+
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
+import io.distsync.boot.internal.StoreOrigin;
+import io.distsync.boot.internal.config.document.DocumentSources;
+import io.distsync.boot.internal.config.document.EarlyReads;
+import io.distsync.boot.internal.config.document.KeyRule;
+import io.distsync.boot.internal.config.document.LogLevels;
+import io.distsync.boot.internal.config.document.Preview;
+import io.distsync.boot.internal.config.validation.EarlyChecks;
+import io.distsync.boot.internal.config.validation.PropertiesBinder;
+import io.distsync.boot.internal.restore.StartupRestore;
+import io.distsync.codec.Codec;
+import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
+import io.distsync.config.SyncConfig;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.SyncException;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.text.TopicName;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.config.ConfigDataNotFoundAction;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Chooses the snapshot with which the application starts. Only the starting thread changes its fields. The class is long
+ * because each phase of the start may revise the choice of the previous one.
+ */
+public final class ConfigImport {
+
+    private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
+    private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
+    private static final String SETTINGS = "sync.config";
+    private static final String MAX_VERSIONS = SETTINGS + ".max-versions";
+
+    /** Part of the stored format of {@link SyncConfig}. */
+    private static final String TOPIC_PREFIX = "config:";
+
+    private final StartupBackend startup;
+    private final SyncConfigProperties properties;
+    private final String application;
+    private final boolean optional;
+    private final @Nullable Codec codec;
+    private final DocumentSources sources;
+    private final EarlyReads earlyReads;
+    private final Optional<StartupRestore> restore;
+    private ConfigSnapshot loaded;
+    private @Nullable LogLevels logLevels;
+    private @Nullable String skipReason;
+    private @Nullable ImportException loadFailure;
+    private boolean unreachable;
+    private boolean caughtUp;
+
+    /** @param codec the application's own codec, if the bootstrap registry has one */
+    ConfigImport(
+            ConfigurableEnvironment environment,
+            StartupBackend startup,
+            ImportLoader.Marker marker,
+            @Nullable Codec codec) {
+        Binder binder = Binder.get(environment);
+        String name = marker.location().getNonPrefixedValue(DocumentSources.PREFIX);
+        String[] active = environment.getActiveProfiles();
+        this.startup = startup;
+        this.properties = binder.bindOrCreate(SETTINGS, SyncConfigProperties.class);
+        this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
+        this.optional = marker.location().isOptional()
+                || binder.bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
+                                .orElse(null)
+                        == ConfigDataNotFoundAction.IGNORE;
+        this.codec = codec;
+        this.earlyReads = marker.earlyReads();
+        this.restore = StartupRestore.of(environment);
+        this.sources = new DocumentSources(
+                environment.getPropertySources(),
+                marker.getName(),
+                earlyReads,
+                application,
+                KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
+                ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));
+        this.loaded = sources.installed();
+        if (!sources.profiles().containsAll(properties.maxVersions().keySet())) {
+            throw new InvalidSyncPropertyException(
+                    MAX_VERSIONS,
+                    properties.maxVersions().keySet(),
+                    "must only name the profiles " + sources.profiles());
+        }
+    }
+
+    public String application() {
+        return application;
+    }
+
+    public DocumentSources sources() {
+        return sources;
+    }
+
+    /** Returns whether the import has waited for the store in vain. */
+    boolean foundStoreUnreachable() {
+        return unreachable;
+    }
+
+    public Optional<CacheFile> cacheFile() {
+        return Optional.ofNullable(properties.cacheFile())
+                .filter(StringUtils::hasText)
+                .map(file -> new CacheFile(Path.of(file), application));
+    }
+
+    Optional<LogLevels> logLevels() {
+        return Optional.ofNullable(logLevels);
+    }
+
+    /** Puts a valid snapshot into the environment, and applies its log levels. */
+    void install(ConfigSnapshot snapshot) {
+        sources.install(snapshot);
+        logLevels().ifPresent(LogLevels::update);
+    }
+
+    /** Rejects the versions that the operator has excluded on this node. */
+    void checkVersions(ConfigSnapshot snapshot) {
+        List<String> problems = versionProblems(snapshot);
+        if (!problems.isEmpty()) {
+            throw new InvalidConfigException(problems);
+        }
+    }
+
+    private List<String> versionProblems(ConfigSnapshot snapshot) {
+        return snapshot.documents().stream()
+                .filter(document ->
+                        document.version() > properties.maxVersions().getOrDefault(document.profile(), Long.MAX_VALUE))
+                .map(document -> document + " exceeds " + MAX_VERSIONS + " of this node")
+                .toList();
+    }
+
+    /**
+     * Adds the newest documents that pass the early checks. The types that could validate them are not known yet. Before a
+     * restore, the documents come from its file. A failure waits for {@link #failUnlessReadAgain}, because a bean such as a
+     * service connection may lead to another store than the properties.
+     */
+    void load(ConfigurableEnvironment environment) {
+        EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
+        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
+        try {
+            loaded = restore.filter(requested -> !startup.hasCompleteRestore())
+                    .flatMap(pending -> pending.read(topic(), backend -> read(backend, MANDATORY_TIMEOUT, reader)))
+                    .orElseGet(() -> read(defaultTimeout(), reader));
+        } catch (ImportException e) {
+            if (startup.readsOffline()) {
+                throw e;
+            }
+            loadFailure = e;
+        }
+        sources.install(LogLevels.without(loaded));
+        earlyReads.start();
+    }
+
+    /**
+     * Continues with the environment of the context. Spring Boot copies the sources into a new environment after
+     * {@link #load} if a property has changed the type of the application.
+     */
+    void moveTo(ConfigurableEnvironment environment) {
+        sources.moveTo(environment.getPropertySources());
+        startup.moveTo(environment);
+    }
+
+    /** Throws the failure of {@link #load}, unless {@link #catchUp} will read through a bean. Creates no bean. */
+    void failUnlessReadAgain(ConfigurableListableBeanFactory beans) {
+        ImportException failure = loadFailure;
+        if (failure != null
+                && (beans.getBeanNamesForType(StartupValidator.class, true, false).length == 0
+                        || startup.readsStoreOf(beans))) {
+            loadFailure = null;
+            throw failure;
+        }
+    }
+
+    /** Adds the failure of {@link #load} to a failed start, which may have lacked a stored value. */
+    void explain(Throwable startFailure) {
+        if (loadFailure != null && !caughtUp) {
+            startFailure.addSuppressed(loadFailure);
+        }
+    }
+
+    /** Adds the stored log levels, which {@link #load} has withheld while Spring Boot initialized logging. */
+    void startLogging(@Nullable LogLevels levels) {
+        logLevels = levels;
+        install(loaded);
+        if (isStored(loaded)) {
+            logStart(loaded, "");
+        }
+    }
+
+    private void startWith(ConfigSnapshot snapshot) {
+        ConfigSnapshot first = sources.installed();
+        install(snapshot);
+        if (!snapshot.equals(first)) {
+            logStart(snapshot, isStored(first) ? ", which replaces the configuration that was read first" : "");
+        }
+    }
+
+    /** Logs the versions before they are used, because the operator needs them if the start fails. */
+    private static void logStart(ConfigSnapshot snapshot, String remark) {
+        LogEvent.CONFIG_IMPORTED.on(log).log("Starting with configuration {}{}", snapshot, remark);
+    }
+
+    /**
+     * Creates the bean through which {@link #catchUp} must read: the application's own service or backend, a backend whose
+     * connection comes from a bean, a node whose offline copy has no documents, or a store that may first be restored.
+     *
+     * @return the bean, or {@code null} if {@link #load} has read the application's store
+     */
+    @Nullable
+    Object storeBean(ConfigurableListableBeanFactory beans) {
+        if (StoreOrigin.of(beans) == StoreOrigin.SERVICE_BEAN) {
+            return beans.getBean(SyncService.class);
+        }
+        boolean isEmptyMember = startup.readsOffline() && !isStored(sources.installed());
+        return isEmptyMember || loadFailure != null || restore.isPresent() || !startup.readsStoreOf(beans)
+                ? beans.getBean(SyncBackend.class)
+                : null;
+    }
+
+    /**
+     * Replaces the loaded documents with those of the {@link #storeBean}. If the application's nodes form the store, an
+     * outage does not fail even a mandatory import, because the nodes of a new cluster may start one after another.
+     */
+    void catchUp(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
+        Object store = storeBean(beans);
+        Set<String> lookups = earlyReads.stop();
+        if (store == null) {
+            return;
+        }
+        ConfigSnapshot early = sources.installed();
+        List<String> ignored = new ArrayList<>(sources.ignoredKeys(early));
+        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, problemsOf(binder));
+        try {
+            startWith(
+                    store instanceof SyncService service
+                            ? read(service, reader)
+                            : read((SyncBackend) store, timeoutOr(defaultTimeout()), reader));
+            caughtUp = true;
+            unreachable = false;
+            skipReason = null;
+        } catch (SyncException e) {
+            if (startup.readsOffline() && isOutage(e)) {
+                skipReason = String.valueOf(e.getMessage());
+            } else {
+                skipIfOptional(e);
+                if (!startup.readsOffline()) {
+                    startWith(cached());
+                }
+            }
+        }
+        ignored.addAll(sources.ignoredKeys(sources.installed()));
+        reportMissed(
+                EarlyReads.missed(lookups, early.values(), sources.installed().values(), ignored));
+    }
+
+    private void reportMissed(List<String> keys) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        String problem = "A condition or a dependency of the store's bean has read " + Text.quote(keys.toString())
+                + " before the import could read the store through that bean";
+        if (!optional && !startup.readsOffline()) {
+            throw new ImportException(
+                    "Could not import the configuration of '" + application + "'",
+                    "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. If the bean connects to Redis, spring.data.redis.* must name the same server and database. To start without the stored values, set "
+                            + MAX_VERSIONS + ".PROFILE=0.",
+                    new IllegalStateException(problem));
+        }
+        LogEvent.CONFIG_READ_EARLY
+                .on(log)
+                .log("{}. Only that reader keeps the earlier values; all other beans use the imported ones", problem);
+    }
+
+    /** Replaces invalid documents with the newest ones that bind. */
+    void validate(PropertiesBinder binder) {
+        try {
+            Function<ConfigSnapshot, List<String>> check = problemsOf(binder);
+            if (!check.apply(sources.installed()).isEmpty()) {
+                if (isStored(sources.installed()) && !caughtUp) {
+                    fallBack(check);
+                }
+                // Spring Boot fails the start if it creates a bean with one of these problems.
+                binder.tolerate(check.apply(sources.installed()));
+            }
+        } finally {
+            // Logging is not initialized while load() runs.
+            if (skipReason != null) {
+                LogEvent.CONFIG_IMPORT_SKIPPED
+                        .on(log)
+                        .log(
+                                "Could not import the configuration of '{}'; using {} until the store responds: {}",
+                                application,
+                                sources.installed(),
+                                skipReason);
+            }
+        }
+    }
+
+    private void fallBack(Function<ConfigSnapshot, List<String>> check) {
+        ConfigSnapshot valid =
+                skipReason == null ? read(MANDATORY_TIMEOUT, config -> newest(config, check)) : sources.installed();
+        if (skipReason != null && !causesNoProblem(check).test(valid)) {
+            valid = empty(); // The cache file has no history.
+        }
+        if (!valid.equals(sources.installed())) {
+            startWith(valid);
+        }
+    }
+
+    private static Function<ConfigSnapshot, List<String>> problemsOf(PropertiesBinder binder) {
+        return snapshot -> binder.tryBind(snapshot).problems();
+    }
+
+    /**
+     * Returns the newest snapshot without problems, or else the newest one that adds none to those of the local values. A
+     * bean that is never created may have problems in every version.
+     */
+    private ConfigSnapshot newest(SyncConfig config, Function<ConfigSnapshot, List<String>> check) {
+        ConfigSnapshot found = config.newest(
+                        sources.profiles(),
+                        snapshot -> versionProblems(snapshot).isEmpty()
+                                && check.apply(snapshot).isEmpty())
+                .or(() -> config.newest(sources.profiles(), causesNoProblem(check)))
+                .orElseGet(this::empty);
+        if (!isStored(found) && !optional && !properties.maxVersions().containsValue(0L)) {
+            requireEmptyStore(config.snapshot(sources.profiles()), check);
+        }
+        return found;
+    }
+
+    private Predicate<ConfigSnapshot> causesNoProblem(Function<ConfigSnapshot, List<String>> check) {
+        List<String> local = check.apply(empty());
+        return snapshot -> versionProblems(snapshot).isEmpty() && local.containsAll(check.apply(snapshot));
+    }
+
+    /** The history ends with the empty documents, but a mandatory import must not replace stored values with defaults. */
+    private void requireEmptyStore(ConfigSnapshot stored, Function<ConfigSnapshot, List<String>> check) {
+        List<String> problems = new ArrayList<>(versionProblems(stored));
+        problems.addAll(check.apply(stored));
+        if (isStored(stored) && !problems.isEmpty()) {
+            throw new ImportException(
+                    "The configuration of '" + application + "' is invalid with " + stored
+                            + ", and no earlier valid version is available",
+                    "Correct the properties in the store, or override them on the command line. To start a node without the stored values, set "
+                            + MAX_VERSIONS + ".PROFILE=0.",
+                    new InvalidConfigException(problems));
+        }
+    }
+
+    private static boolean isStored(ConfigSnapshot snapshot) {
+        return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
+    }
+
+    private ConfigSnapshot empty() {
+        return ConfigSnapshot.empty(sources.profiles());
+    }
+
+    private Duration defaultTimeout() {
+        return optional ? OPTIONAL_TIMEOUT : MANDATORY_TIMEOUT;
+    }
+
+    private Duration timeoutOr(Duration defaultTimeout) {
+        return Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout);
+    }
+
+    private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
+        try (SyncService service = SyncService.builder(backend)
+                .name("import")
+                .codec(Objects.requireNonNullElseGet(codec, Codec::json))
+                .timeout(timeout)
+                .shutdownGrace(Duration.ZERO)
+                .build()) {
+            return read(service, reader);
+        }
+    }
+
+    private <R> R read(SyncService service, Function<SyncConfig, R> reader) {
+        try (SyncConfig config = SyncConfig.builder(service, application).build()) {
+            StartupBackend.awaitResponse(() -> config.snapshot(sources.profiles()), service.timeout());
+            return reader.apply(config);
+        }
+    }
+
+    private ConfigSnapshot read(Duration defaultTimeout, Function<SyncConfig, ConfigSnapshot> reader) {
+        // The import timeout limits the wait for other processes, not the reading of a copy in memory.
+        Duration timeout = startup.readsOffline() ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
+        try {
+            return startup.read(topic(), backend -> read(backend, timeout, reader));
+        } catch (SyncException | BeansException | UncheckedIOException e) {
+            skipIfOptional(e);
+            return cached();
+        }
+    }
+
+    private String topic() {
+        return TopicName.of(TOPIC_PREFIX, application);
+    }
+
+    private ConfigSnapshot cached() {
+        return cacheFile()
+                .flatMap(file -> file.read(sources.profiles()))
+                .filter(snapshot -> versionProblems(snapshot).isEmpty())
+                .orElseGet(this::empty);
+    }
+
+    private static boolean isOutage(RuntimeException failure) {
+        return failure instanceof BackendUnavailableException || failure instanceof DeadlineExceededException;
+    }
+
+    private void skipIfOptional(RuntimeException failure) {
+        if (!optional) {
+            throw new ImportException(
+                    "Could not import the configuration of '" + application + "'",
+                    "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
+                    failure);
+        }
+        unreachable = isOutage(failure);
+        skipReason = String.valueOf(failure.getMessage());
+    }
+}
