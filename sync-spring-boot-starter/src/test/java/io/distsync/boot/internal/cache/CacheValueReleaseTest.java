@@ -7,6 +7,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.internal.cache.SampleValues.Access;
 import io.distsync.boot.internal.cache.ValueGraphs.Difficulty;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.random.RandomTrials;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -28,13 +29,14 @@ import org.springframework.beans.BeanUtils;
 class CacheValueReleaseTest {
 
     private static final String RELEASED_PACKAGE = "io.distsync.boot.autoconfigure.cache";
+    private static final String RELEASED_CORE_PACKAGE = "io.distsync.internal.cache";
     private static final List<String> PACKAGES = List.of("io.distsync", "java");
 
     private final ReleaseLoader loader;
     private final PayloadFormat<Object> released;
     private final PayloadFormat<Object> current = new CacheValueFormat(new TrustedClasses(PACKAGES, null));
 
-    CacheValueReleaseTest(String release) throws ReflectiveOperationException {
+    CacheValueReleaseTest(String release) throws ReflectiveOperationException, IOException {
         loader = new ReleaseLoader(release);
         released = releasedFormat();
     }
@@ -106,18 +108,22 @@ class CacheValueReleaseTest {
                 BeanUtils.instantiateClass(trusting, PACKAGES, getClass().getClassLoader()));
     }
 
-    /** Prefers the classes of the released jar to those of this build. */
+    /** Loads the format from the released jars. The API and the values come from this build. */
     private static final class ReleaseLoader extends URLClassLoader {
 
-        ReleaseLoader(String release) {
+        ReleaseLoader(String release) throws IOException {
             super(
                     new URL[] {ReleaseLoader.class.getResource("/releases/cache-format-" + release + ".jar")},
                     ReleaseLoader.class.getClassLoader());
+            addURL(Repository.root()
+                    .resolve("sync-core/src/test/resources/releases/sync-core-" + release + ".jar")
+                    .toUri()
+                    .toURL());
         }
 
         @Override
         protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (findResource(name.replace('.', '/') + ".class") == null) {
+            if (!name.startsWith(RELEASED_PACKAGE) && !name.startsWith(RELEASED_CORE_PACKAGE)) {
                 return super.loadClass(name, resolve);
             }
             Class<?> loaded = findLoadedClass(name);
