@@ -384,6 +384,20 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
+    /** The event package is released API, so it cannot be divided. */
+    @Test
+    void packagesHaveAtMost64FilesAndTheEventPackageDoesNotGrow() {
+        Path events = Repository.root().resolve("sync-core/src/main/java/io/distsync/event");
+        Map<Path, Long> sizes = Repository.publishedSources().stream()
+                .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+
+        assertThat(sizes)
+                .containsKey(events)
+                .allSatisfy((directory, files) -> assertThat(files)
+                        .as("files in %s", directory)
+                        .isLessThanOrEqualTo(directory.equals(events) ? 72 : 64));
+    }
+
     @Test
     void onlyTwinsUsesInternalsOfTheJdk() {
         assertThat(publishedSourcesWith("\\b(sun|jdk\\.internal)\\.[a-z]")).containsExactly("Twins");
