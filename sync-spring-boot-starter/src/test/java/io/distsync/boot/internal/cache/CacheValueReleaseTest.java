@@ -2,11 +2,13 @@ package io.distsync.boot.internal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.internal.cache.SampleValues.Access;
 import io.distsync.boot.internal.cache.ValueGraphs.Difficulty;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.FieldShapes;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.random.RandomTrials;
 import java.io.IOException;
@@ -32,11 +34,13 @@ class CacheValueReleaseTest {
     private static final String RELEASED_CORE_PACKAGE = "io.distsync.internal.cache";
     private static final List<String> PACKAGES = List.of("io.distsync", "java");
 
+    private final String release;
     private final ReleaseLoader loader;
     private final PayloadFormat<Object> released;
     private final PayloadFormat<Object> current = new CacheValueFormat(new TrustedClasses(PACKAGES, null));
 
     CacheValueReleaseTest(String release) throws ReflectiveOperationException, IOException {
+        this.release = release;
         loader = new ReleaseLoader(release);
         released = releasedFormat();
     }
@@ -69,6 +73,20 @@ class CacheValueReleaseTest {
                 exchange(value, current, released)
                         .ifPresent(read -> assertThat(read).isEqualTo(ValueGraphs.describeLoosely(value)));
             }
+        });
+    }
+
+    @Test
+    void valueHasTheReleasedFieldsInTheReleasedOrder() {
+        assumeFalse(release.equals("7b9415ca"), "that release writes signatures without types");
+
+        assertThat(FieldShapes.all()).allSatisfy(value -> {
+            byte[] stored = released.encode(value);
+
+            assertThat(current.encode(value))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo(new String(stored, StandardCharsets.UTF_8));
+            assertThat(current.decode(stored)).isEqualTo(value);
         });
     }
 
