@@ -409,9 +409,7 @@ class ArchitectureTest {
         assertThat(publishedSourcesWith("\\b(getDeclaredField|findField|privateLookupIn)\\b|DirectFieldAccess"))
                 .containsExactlyInAnyOrder(
                         // Fields of Ratis and of Spring Security.
-                        "RatisServer", "ServletSecurity",
-                        // Components of the application's records.
-                        "DeepCopy", "ObjectLayout");
+                        "RatisServer", "ServletSecurity");
     }
 
     @Test

@@ -1,7 +1,8 @@
 package io.distsync.cache;
 
 import io.distsync.internal.recipe.cache.ConstantSearch;
-import io.distsync.internal.recipe.cache.KeyAndValueFields;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -85,16 +86,16 @@ final class SerializedValue<V> implements Supplier<V> {
     /** Returns whether serialization omits the field, and nothing gives the copy the same value. */
     private static boolean isLost(Field field, Object owner) {
         boolean serializable = Serializable.class.isAssignableFrom(field.getDeclaringClass());
-        if ((serializable && !KeyAndValueFields.isTransient(field)) || !field.trySetAccessible()) {
+        if ((serializable && !Fields.isTransient(field)) || !field.trySetAccessible()) {
             return false;
         }
-        Object value = KeyAndValueFields.read(field, owner);
+        Object value = Fields.read(field, owner);
         if (!serializable) { // the constructor of that superclass assigns the field
-            return !(KeyAndValueFields.isTransient(field) && value instanceof Collection<?> items && items.isEmpty());
+            return !(Fields.isTransient(field) && value instanceof Collection<?> items && items.isEmpty());
         }
-        return !Objects.equals(KeyAndValueFields.initialValue(field), value)
-                && (KeyAndValueFields.isFinal(field) || !KeyAndValueFields.isHashCode(field))
-                && Stream.<Class<?>>iterate(owner.getClass(), Objects::nonNull, Class::getSuperclass)
+        return !Objects.equals(Fields.initialValue(field), value)
+                && (Fields.isFinal(field) || !Fields.isHashCode(field))
+                && Classes.hierarchy(owner.getClass())
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .noneMatch(method -> HOOKS.contains(method.getName()));
     }
@@ -117,7 +118,7 @@ final class SerializedValue<V> implements Supplier<V> {
         protected Object replaceObject(Object object) throws IOException {
             Class<?> type = object.getClass();
             Field holder = search.fieldOf(object);
-            if (holder != null && KeyAndValueFields.isFinal(holder)) {
+            if (holder != null && Fields.isFinal(holder)) {
                 constants.add(object);
                 return new Constant(constants.size() - 1);
             }
@@ -126,8 +127,8 @@ final class SerializedValue<V> implements Supplier<V> {
                         type.getName() + " lacks equals, and its instances may be constants");
             }
             // The transient fields of a collection tie it to its source, such as the session of a JPA provider.
-            if (!(KeyAndValueFields.isJdkClass(type) || object instanceof Collection || object instanceof Map)) {
-                for (Field field : KeyAndValueFields.of(type)) {
+            if (!(Classes.isJdk(type) || object instanceof Collection || object instanceof Map)) {
+                for (Field field : Fields.of(type)) {
                     if (isLost(field, object)) {
                         throw new NotSerializableException("a copy would lose the field '" + field + "'");
                     }
@@ -154,7 +155,7 @@ final class SerializedValue<V> implements Supplier<V> {
 
         @Override
         protected Object resolveObject(Object object) {
-            if (object instanceof Set<?> set && KeyAndValueFields.isJdkClass(set.getClass())) {
+            if (object instanceof Set<?> set && Classes.isJdk(set.getClass())) {
                 sets.add(set);
             } else if (object instanceof HashMap<?, ?> map) {
                 sets.add(map.keySet());

@@ -3,7 +3,9 @@ package io.distsync.cache;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.distsync.internal.recipe.cache.AccessOrder;
 import io.distsync.internal.recipe.cache.ConstantSearch;
-import io.distsync.internal.recipe.cache.KeyAndValueFields;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -71,13 +73,13 @@ final class ValueOutline {
             return visit(optional.orElse(null));
         }
         Class<?> type = value.getClass();
-        boolean container = value instanceof Collection || value instanceof Map || type.isArray();
-        if (!container && KeyAndValueFields.isJdkClass(type)) {
+        boolean container = Containers.isContainer(type);
+        if (!container && Classes.isJdk(type)) {
             return 1;
         }
         Long known = sizes.putIfAbsent(value, 1L);
         if (known != null) {
-            if (!container && !KeyAndValueFields.hasEquals(type)) {
+            if (!container && !Classes.hasEquals(type)) {
                 traits.add(new Trait("the identity of a " + type.getName() + " that occurs twice", null));
             }
             return known;
@@ -93,10 +95,10 @@ final class ValueOutline {
                 traits.add(new Trait("the access order of a map", null));
             }
             return visitAll(map.keySet()) + visitAll(map.values());
-        } else if (container instanceof Object[] array) {
-            return visitAll(Arrays.asList(array));
         }
-        return container instanceof Collection<?> items ? visitAll(items) : Array.getLength(container);
+        return container instanceof Collection || container instanceof Object[]
+                ? visitAll(Containers.elements(container))
+                : Array.getLength(container);
     }
 
     private long visitAll(Collection<?> items) {
@@ -124,14 +126,14 @@ final class ValueOutline {
                 .map(ConstantSearch::valueOf)
                 .anyMatch(object.getClass()::isInstance);
         long size = 1;
-        for (Field field : KeyAndValueFields.of(object.getClass())) {
-            if (!field.trySetAccessible() || KeyAndValueFields.isHashCode(field)) {
+        for (Field field : Fields.of(object.getClass())) {
+            if (!field.trySetAccessible() || Fields.isHashCode(field)) {
                 continue;
             }
-            Object content = KeyAndValueFields.read(field, object);
-            if (KeyAndValueFields.isTransient(field) || field.isAnnotationPresent(JsonIgnore.class)) {
+            Object content = Fields.read(field, object);
+            if (Fields.isTransient(field) || field.isAnnotationPresent(JsonIgnore.class)) {
                 traits.add(new Trait("the value of the field '" + field + "'", summary(content)));
-            } else if (!Objects.equals(KeyAndValueFields.initialValue(field), content)) {
+            } else if (!Objects.equals(Fields.initialValue(field), content)) {
                 assigned.add(field);
                 size += BYTES_PER_FIELD + visit(content);
             }
@@ -144,6 +146,6 @@ final class ValueOutline {
         if (content != null && content.getClass().isArray()) {
             return Arrays.deepHashCode(new Object[] {content});
         }
-        return content == null || KeyAndValueFields.hasEquals(content.getClass()) ? content : content.getClass();
+        return content == null || Classes.hasEquals(content.getClass()) ? content : content.getClass();
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.internal.codec;
 
 import io.distsync.internal.value.ApplicationFields;
-import java.lang.reflect.Modifier;
+import io.distsync.internal.value.Fields;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -76,14 +76,7 @@ final class BeanClasses {
         }
 
         private static boolean hasState(Class<?> type) {
-            for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
-                for (var field : each.getDeclaredFields()) {
-                    if (!Modifier.isStatic(field.getModifiers()) && !ApplicationFields.isTransient(field)) {
-                        return true;
-                    }
-                }
-            }
-            return false;
+            return !Fields.of(type).stream().allMatch(ApplicationFields::isTransient);
         }
     }
 

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.Classes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.util.HashMap;
@@ -81,7 +82,9 @@ final class ClassLayout {
                                     JsonIgnoreProperties.class,
                                     JsonIncludeProperties.class)
                             .anyMatch(accessor::hasAnnotation)
-                    || (accessor.hasAnnotation(JsonFormat.class) && ApplicationFields.isJdk(accessor.getRawType()));
+                    || (accessor.hasAnnotation(JsonFormat.class)
+                            && Classes.isJdk(accessor.getRawType())
+                            && !accessor.getRawType().isArray());
         }
 
         boolean replacesNull() {

@@ -1,8 +1,9 @@
 package io.distsync.internal.codec;
 
 import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class JsonComparison extends ValueComparison {
     private static boolean isUntyped(Object read) {
         return read instanceof String
                 || read instanceof Boolean
-                || (read instanceof Number && ApplicationFields.isJdk(read.getClass()))
+                || (read instanceof Number && Classes.isJdk(read.getClass()))
                 || read.getClass() == LinkedHashMap.class
                 || read.getClass() == ArrayList.class
                 || read.getClass() == Object[].class;
@@ -95,7 +96,7 @@ final class JsonComparison extends ValueComparison {
         if (property == null) {
             return layout.ignores(field) ? null : compareHiddenField(field, written, read);
         }
-        Object value = ApplicationFields.get(field, written);
+        Object value = Fields.read(field, written);
         if (value == null && property.replacesNull()) {
             return null;
         }
@@ -103,7 +104,7 @@ final class JsonComparison extends ValueComparison {
         Object shown = property.valueIn(read);
         Difference difference = value == null && !written.getClass().isRecord()
                 ? compare(property.valueIn(written), shown)
-                : compare(value, ApplicationFields.get(field, read));
+                : compare(value, Fields.read(field, read));
         if (difference != null && property.isConverted()) {
             JsonNode before = form.treeOf(written);
             JsonNode after = form.treeOf(read);
@@ -117,7 +118,7 @@ final class JsonComparison extends ValueComparison {
 
     /** Jackson 3 does not assign a final field, and does not fill a collection through its getter. */
     private static Difference explainFinal(Field field, Difference difference) {
-        boolean mayBeUnassigned = Modifier.isFinal(field.getModifiers())
+        boolean mayBeUnassigned = Fields.isFinal(field)
                 && !field.getDeclaringClass().isRecord()
                 && difference.path().isEmpty();
         return mayBeUnassigned
@@ -151,7 +152,7 @@ final class JsonComparison extends ValueComparison {
                 || ApplicationFields.isScalar(type)
                 || type == Object.class
                 || type == Optional.class;
-        return !mayHoldData && ApplicationFields.get(field, read) == null && written.equals(read);
+        return !mayHoldData && Fields.read(field, read) == null && written.equals(read);
     }
 
     private boolean haveSameJson(@Nullable Object written, @Nullable Object read) {

@@ -1,6 +1,6 @@
 package io.distsync.internal.codec;
 
-import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -75,7 +75,7 @@ final class TypeInspection {
         } else if (raw.isEnum()) {
             shape.append("enum");
             isSuspect |= !Arrays.stream(raw.getEnumConstants()).allMatch(each -> form.preserves(type, each));
-        } else if (ApplicationFields.isJdk(raw)) {
+        } else if (Classes.isJdk(raw)) {
             shape.append(raw.getName());
             Object sample = sample(raw.getName());
             isSuspect |= sample == null || !form.preserves(type, sample);

@@ -1,12 +1,13 @@
 package io.distsync.internal.codec;
 
 import io.distsync.internal.value.ApplicationFields;
-import java.lang.reflect.Array;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
 import java.net.URL;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,8 +116,8 @@ class ValueComparison {
         Difference difference;
         if (written instanceof Map<?, ?> one && read instanceof Map<?, ?> other) {
             difference = compareMaps(one, other);
-        } else if (isSequence(written) && isSequence(read)) {
-            difference = compareCollections(elements(written), elements(read));
+        } else if (Containers.isSequence(written) && Containers.isSequence(read)) {
+            difference = compareCollections(Containers.elements(written), Containers.elements(read));
         } else if (written.getClass() == read.getClass()) {
             return compareObjects(written, read);
         } else {
@@ -155,7 +155,7 @@ class ValueComparison {
     /** Compares one field of two instances of a class. */
     @Nullable
     Difference compareField(Field field, Object written, Object read) {
-        Difference difference = compare(ApplicationFields.get(field, written), ApplicationFields.get(field, read));
+        Difference difference = compare(Fields.read(field, written), Fields.read(field, read));
         return difference == null || isCache(field, written, read) ? null : difference;
     }
 
@@ -165,7 +165,7 @@ class ValueComparison {
             return false;
         }
         var unused = List.of(written.hashCode(), read.hashCode(), written.toString(), read.toString());
-        return Objects.equals(ApplicationFields.get(field, written), ApplicationFields.get(field, read));
+        return Objects.equals(Fields.read(field, written), Fields.read(field, read));
     }
 
     private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read) {
@@ -265,21 +265,6 @@ class ValueComparison {
         return first;
     }
 
-    private static boolean isSequence(Object value) {
-        return value instanceof Collection || value.getClass().isArray();
-    }
-
-    private static Collection<?> elements(Object sequence) {
-        if (sequence instanceof Collection<?> collection) {
-            return collection;
-        }
-        return sequence instanceof Object[] array
-                ? Arrays.asList(array)
-                : IntStream.range(0, Array.getLength(sequence))
-                        .mapToObj(i -> Array.get(sequence, i))
-                        .toList();
-    }
-
     /** Returns what decides how a container behaves, apart from its content. */
     private static List<Object> kind(Object container) {
         Comparator<?> order = container instanceof SortedMap<?, ?> map
@@ -298,7 +283,7 @@ class ValueComparison {
             return new Difference("", "(" + written.getClass().getTypeName() + ") is read back as another value");
         }
         boolean losesSubclass = read != null
-                && !ApplicationFields.isJdk(read.getClass())
+                && !Classes.isJdk(read.getClass())
                 && read.getClass().isInstance(written);
         return new Difference(
                 "",

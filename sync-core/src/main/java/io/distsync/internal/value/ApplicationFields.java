@@ -4,18 +4,16 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the instance fields of application classes. The fields of JDK classes are out of reach. */
+/** Selects the {@link Fields} that make up a state. The fields of JDK classes are out of reach. */
 public final class ApplicationFields {
 
     private record Facts(
@@ -29,12 +27,10 @@ public final class ApplicationFields {
     private static final ClassValue<Facts> FACTS = new ClassValue<>() {
         @Override
         protected Facts computeValue(Class<?> type) {
-            boolean isContainer =
-                    type.isArray() || Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
             boolean isEnum = Enum.class.isAssignableFrom(type);
             boolean isScalar = type.isPrimitive()
                     || isEnum
-                    || (isJdk(type)
+                    || (Classes.isJdk(type)
                             && Stream.of(
                                             String.class,
                                             Number.class,
@@ -50,7 +46,7 @@ public final class ApplicationFields {
                     fields,
                     fields.stream().filter(field -> !isTransient(field)).toList(),
                     findEquals(type),
-                    isEnum || (isJdk(type) && !isContainer),
+                    isEnum || (Classes.isJdk(type) && !Containers.isContainer(type)),
                     isScalar,
                     fields.size() == countAll(type));
         }
@@ -58,7 +54,10 @@ public final class ApplicationFields {
 
     private ApplicationFields() {}
 
-    /** Returns the accessible instance fields, including transient and inherited ones. */
+    /**
+     * Returns the accessible fields in the order of their declaration, those of a subclass first. Transient fields count,
+     * and synthetic ones do not. The stored shape of a type depends on this order.
+     */
     public static List<Field> of(Class<?> type) {
         return FACTS.get(type).fields();
     }
@@ -82,15 +81,10 @@ public final class ApplicationFields {
         return FACTS.get(type).isScalar();
     }
 
-    public static boolean isJdk(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        return !type.isArray() && (loader == null || loader == ClassLoader.getPlatformClassLoader());
-    }
-
     /** Returns whether the class adds fields to a class such as {@code ArrayList}. */
     public static boolean extendsJdkCollection(Class<?> type) {
         Class<?> base = type;
-        while (!isJdk(base)) {
+        while (!Classes.isJdk(base)) {
             base = base.getSuperclass();
         }
         return base != Object.class && !Modifier.isAbstract(base.getModifiers()) && !of(type).isEmpty();
@@ -98,18 +92,10 @@ public final class ApplicationFields {
 
     /** Returns whether a modifier, or an annotation of Jackson, JPA or Spring Data, says that the field is not stored. */
     public static boolean isTransient(Field field) {
-        return Modifier.isTransient(field.getModifiers())
+        return Fields.isTransient(field)
                 || Arrays.stream(field.getAnnotations())
                         .map(annotation -> annotation.annotationType().getSimpleName())
                         .anyMatch(name -> name.equals("JsonIgnore") || name.equals("Transient"));
-    }
-
-    public static @Nullable Object get(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot read " + field, e);
-        }
     }
 
     /** Returns a hash of the texts, integers and constants in an object, which a conversion rarely changes. */
@@ -135,39 +121,31 @@ public final class ApplicationFields {
             hash = Arrays.hashCode(bytes);
         } else {
             for (Field field : FACTS.get(value.getClass()).stored()) {
-                hash = 31 * hash + contentHash(get(field, value), depth - 1);
+                hash = 31 * hash + contentHash(Fields.read(field, value), depth - 1);
             }
         }
         return hash;
     }
 
     private static List<Field> find(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        for (Class<?> each = type; each != null && !isJdk(each); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && field.trySetAccessible()) {
-                    fields.add(field);
-                }
-            }
-        }
-        return List.copyOf(fields);
+        return Classes.hierarchy(type)
+                .takeWhile(owner -> !Classes.isJdk(owner))
+                .flatMap(Fields::declaredBy)
+                .filter(field -> !field.isSynthetic() && field.trySetAccessible())
+                .toList();
     }
 
     private static long countAll(Class<?> type) {
-        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                .filter(each -> each != Object.class && each != Record.class)
-                .mapToLong(each -> isJdk(each)
-                        ? 1
-                        : Stream.of(each.getDeclaredFields())
-                                .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                                .count())
+        return Classes.hierarchy(type)
+                .mapToLong(owner ->
+                        Classes.isJdk(owner) ? 1 : Fields.declaredBy(owner).count())
                 .sum();
     }
 
     private static boolean findEquals(Class<?> type) {
         try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException | LinkageError e) { // an interface, a primitive, or a missing optional class
+            return Classes.hasEquals(type);
+        } catch (LinkageError missingOptionalClass) {
             return false;
         }
     }

@@ -97,7 +97,7 @@ final class ContentRecorder {
             return value instanceof Object[] array ? sequence(type, array) : copyOfPrimitives(value);
         }
         boolean isContainer = value instanceof Collection || value instanceof Map;
-        if (ApplicationFields.isJdk(type)
+        if (Classes.isJdk(type)
                 || (isContainer
                         && ApplicationFields.isComplete(type)
                         && ApplicationFields.of(type).isEmpty())) { // such as Kotlin's emptyList()
@@ -115,7 +115,7 @@ final class ContentRecorder {
         Field enclosing = currentField;
         for (Field field : ApplicationFields.of(type)) {
             currentField = field;
-            parts.add(record(ApplicationFields.get(field, value)));
+            parts.add(record(Fields.read(field, value)));
         }
         currentField = enclosing;
         return new ContentNode(type, parts, true);

@@ -160,7 +160,7 @@ public enum Mutability {
         if (IMMUTABLE_CONTAINERS.matcher(type.getName()).matches()) {
             return Kind.IMMUTABLE_CONTAINER;
         }
-        if (type.isArray() || ApplicationFields.isJdk(type)) {
+        if (type.isArray() || Classes.isJdk(type)) {
             return ApplicationFields.isLeaf(type) ? Kind.ALWAYS_MUTABLE : Kind.MODIFIABLE_CONTAINER;
         }
         return hasOnlyFinalFields(type) && !hasSetter(type) ? Kind.FINAL_FIELDS : Kind.ALWAYS_MUTABLE;
@@ -170,7 +170,7 @@ public enum Mutability {
         if (type.isPrimitive() || Enum.class.isAssignableFrom(type) || !visited.add(type)) {
             return true;
         }
-        if (ApplicationFields.isJdk(type)) {
+        if (Classes.isJdk(type)) {
             return JDK_CONSTANTS.stream().anyMatch(constant -> constant.isAssignableFrom(type));
         }
         return !type.isArray()
@@ -186,7 +186,7 @@ public enum Mutability {
 
     private static boolean hasOnlyFinalFields(Class<?> type) {
         return ApplicationFields.isComplete(type)
-                && ApplicationFields.of(type).stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
+                && ApplicationFields.of(type).stream().allMatch(field -> Fields.isFinal(field));
     }
 
     private static boolean hasSetter(Class<?> type) {
@@ -242,7 +242,7 @@ public enum Mutability {
 
         private boolean visitFields(Object owner) {
             for (OpenField open : OPEN_FIELDS.get(owner.getClass())) {
-                if (!visit(ApplicationFields.get(open.field(), owner), open.hasImmutableElements())) {
+                if (!visit(Fields.read(open.field(), owner), open.hasImmutableElements())) {
                     return false;
                 }
             }

@@ -1,6 +1,7 @@
 package io.distsync.cache.internal.key;
 
-import io.distsync.internal.recipe.cache.KeyAndValueFields;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -38,10 +39,10 @@ final class KeyAnalysis {
     KeyAnalysis(Object key) {
         this.key = key;
         type = key.getClass();
-        if (!KeyAndValueFields.hasEquals(type) && !KeyAndValueFields.overrides(type, "toString")) {
+        if (!Classes.hasEquals(type) && !Classes.overrides(type, "toString")) {
             throw KeyIds.unsuitable(type, "it does not override equals or toString");
         }
-        fields = KeyAndValueFields.of(type).stream()
+        fields = Fields.of(type).stream()
                 .filter(field -> field.trySetAccessible() || isPart(field))
                 .toList();
         if ((!type.isRecord() && fields.stream().noneMatch(KeyAnalysis::isPart))
@@ -49,7 +50,7 @@ final class KeyAnalysis {
             throw KeyIds.unsuitable(type, "its fields are not accessible");
         }
         int hashCode = key.hashCode(); // comes first, because it may assign a field
-        fields.forEach(field -> values.add(KeyAndValueFields.read(field, key)));
+        fields.forEach(field -> values.add(Fields.read(field, key)));
         if (!Twins.hasGeneratedEquals(type)) {
             analyze(hashCode);
         }
@@ -62,14 +63,14 @@ final class KeyAnalysis {
     static Object generalize(Object key) {
         Object general = key;
         for (Class<?> type = key.getClass().getSuperclass();
-                type != null && KeyAndValueFields.hasEquals(type);
+                type != null && Classes.hasEquals(type);
                 type = type.getSuperclass()) {
-            List<Field> fields = KeyAndValueFields.of(type);
+            List<Field> fields = Fields.of(type);
             if (!Modifier.isAbstract(type.getModifiers())
                     && fields.stream().anyMatch(KeyAnalysis::isPart)
                     && fields.stream().allMatch(Field::trySetAccessible)) {
                 List<@Nullable Object> values = new ArrayList<>();
-                fields.forEach(field -> values.add(KeyAndValueFields.read(field, key)));
+                fields.forEach(field -> values.add(Fields.read(field, key)));
                 Object twin = Twins.of(type, fields, values);
                 general = twin != null && isSame(key, twin) ? twin : general;
             }
@@ -79,8 +80,8 @@ final class KeyAnalysis {
 
     /** Returns the declared classes of the {@link #parts}, with wrappers for primitive types. */
     static Stream<Class<?>> partClasses(Class<?> type) {
-        return KeyAndValueFields.of(type).stream().filter(KeyAnalysis::isPart).map(field -> {
-            Object zero = KeyAndValueFields.initialValue(field);
+        return Fields.of(type).stream().filter(KeyAnalysis::isPart).map(field -> {
+            Object zero = Fields.initialValue(field);
             return zero == null ? field.getType() : zero.getClass();
         });
     }
@@ -114,10 +115,10 @@ final class KeyAnalysis {
     private void analyze(int hashCode) {
         List<Integer> ignored = new ArrayList<>();
         List<@Nullable Object> reduced = new ArrayList<>(values);
-        boolean comparable = KeyAndValueFields.hasEquals(type) && isSame(values);
+        boolean comparable = Classes.hasEquals(type) && isSame(values);
         for (int i = 0; i < fields.size(); i++) {
             Field field = fields.get(i);
-            if (KeyAndValueFields.isHashCode(field) && Objects.equals(values.get(i), hashCode)) {
+            if (Fields.isHashCode(field) && Objects.equals(values.get(i), hashCode)) {
                 includesHashCode |= isPart(field);
             } else if (!isPart(field)) {
                 ambiguous |= !isUnassigned(i) && !reset(reduced, i);
@@ -129,7 +130,7 @@ final class KeyAnalysis {
                 }
             }
         }
-        ambiguous |= KeyAndValueFields.hasEquals(type) && !comparable && Twins.of(type, fields, values) != null;
+        ambiguous |= Classes.hasEquals(type) && !comparable && Twins.of(type, fields, values) != null;
         for (int i : ignored) {
             if (mayBeDerived(fields.get(i), ignored.size())) {
                 unstable = true;
@@ -141,7 +142,7 @@ final class KeyAnalysis {
 
     /** Resets one value, unless a twin without it differs from the key. */
     private boolean reset(List<@Nullable Object> state, int index) {
-        Object before = state.set(index, KeyAndValueFields.initialValue(fields.get(index)));
+        Object before = state.set(index, Fields.initialValue(fields.get(index)));
         if (isSame(state)) {
             return true;
         }
@@ -178,9 +179,7 @@ final class KeyAnalysis {
         state.set(index, other);
         Object twin = Twins.of(type, fields, state);
         // The constructor of a record may have restored the original spelling.
-        return twin != null
-                && !Objects.equals(value, KeyAndValueFields.read(fields.get(index), twin))
-                && isSame(key, twin);
+        return twin != null && !Objects.equals(value, Fields.read(fields.get(index), twin)) && isSame(key, twin);
     }
 
     /**
@@ -189,10 +188,10 @@ final class KeyAnalysis {
      */
     private boolean mayBeDerived(Field field, int ignored) {
         long compared = fields.stream()
-                        .filter(each -> isPart(each) && !KeyAndValueFields.isHashCode(each))
+                        .filter(each -> isPart(each) && !Fields.isHashCode(each))
                         .count()
                 - ignored;
-        return KeyAndValueFields.isFinal(field)
+        return Fields.isFinal(field)
                 && Stream.of(type.getDeclaredConstructors())
                         .filter(constructor -> !constructor.isSynthetic())
                         .allMatch(constructor -> declaredParameters(constructor) <= compared);
@@ -210,7 +209,7 @@ final class KeyAnalysis {
 
     private static boolean isSame(Object key, Object twin) {
         try {
-            return KeyAndValueFields.hasEquals(key.getClass())
+            return Classes.hasEquals(key.getClass())
                     ? key.equals(twin) && twin.equals(key)
                     : key.toString().equals(twin.toString());
         } catch (RuntimeException | AssertionError needsTheField) {
@@ -219,12 +218,12 @@ final class KeyAnalysis {
     }
 
     private boolean isUnassigned(int index) {
-        Object initial = KeyAndValueFields.initialValue(fields.get(index));
+        Object initial = Fields.initialValue(fields.get(index));
         return initial == null ? values.get(index) == null : initial.equals(values.get(index));
     }
 
     /** Excludes transient fields, and those that the compiler adds for an enclosing instance or a captured variable. */
     private static boolean isPart(Field field) {
-        return !field.isSynthetic() && !KeyAndValueFields.isTransient(field);
+        return !field.isSynthetic() && !Fields.isTransient(field);
     }
 }

@@ -2,7 +2,7 @@ package io.distsync.cache.internal.key;
 
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
-import io.distsync.internal.recipe.cache.KeyAndValueFields;
+import io.distsync.internal.value.Classes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -105,7 +105,7 @@ public final class KeyClasses {
     }
 
     private boolean isMissing(String name, Class<?> neighbour) {
-        return !KeyAndValueFields.isJdkClass(neighbour)
+        return !Classes.isJdk(neighbour)
                 && missing.size() < MAX_CLASSES
                 && missing.computeIfAbsent(name, same -> {
                     try {

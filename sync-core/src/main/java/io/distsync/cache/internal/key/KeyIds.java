@@ -2,9 +2,9 @@ package io.distsync.cache.internal.key;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.distsync.internal.recipe.cache.KeyAndValueFields;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Containers;
 import java.io.File;
-import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.InetAddress;
@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +144,7 @@ public final class KeyIds {
     }
 
     private String composite(Object key, Function<@Nullable Object, String> encoder) {
-        if (!KeyAndValueFields.isJdkClass(key.getClass())) {
+        if (!Classes.isJdk(key.getClass())) {
             checkContainer(key);
         }
         if (key instanceof Set<?> set) {
@@ -159,8 +158,7 @@ public final class KeyIds {
         } else if (key instanceof Optional<?> optional) {
             return join("Optional", optional.stream().map(encoder));
         } else if (key.getClass().isArray()) {
-            return join(
-                    "array", IntStream.range(0, Array.getLength(key)).mapToObj(i -> encoder.apply(Array.get(key, i))));
+            return join("array", Containers.elements(key).stream().map(encoder));
         }
         byte[] message = Protobuf.serialize(key);
         return message != null
@@ -175,7 +173,7 @@ public final class KeyIds {
         String id = join(key.getClass().getName(), analysis.parts().stream().map(encoder));
         boolean hashVaries = analysis.includesHashCode() && identityHashes > before;
         doubt(key, analysis.isAmbiguous(), analysis.isUnstable() || hashVaries);
-        return (KeyAndValueFields.hasEquals(key.getClass()) ? "" : IDENTITY) + id;
+        return (Classes.hasEquals(key.getClass()) ? "" : IDENTITY) + id;
     }
 
     private void doubt(Object key, boolean isAmbiguous, boolean isUnstable) {
@@ -199,7 +197,7 @@ public final class KeyIds {
             plain = new AbstractMap.SimpleEntry<>(entry);
         }
         boolean ignoresOrder = key instanceof Collection && !(key instanceof List || key instanceof Set);
-        if (plain != key && KeyAndValueFields.hasEquals(key.getClass()) && !key.equals(plain)) {
+        if (plain != key && Classes.hasEquals(key.getClass()) && !key.equals(plain)) {
             doubt(key, true, ignoresOrder);
         }
     }

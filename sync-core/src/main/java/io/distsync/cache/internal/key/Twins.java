@@ -1,9 +1,9 @@
 package io.distsync.cache.internal.key;
 
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +16,8 @@ final class Twins {
         @Override
         protected Optional<Constructor<?>> computeValue(Class<?> type) {
             try {
-                return Optional.<Constructor<?>>of(type.isRecord() ? canonical(type) : allocator(type))
+                return Optional.<Constructor<?>>of(
+                                type.isRecord() ? Classes.canonicalConstructor(type) : allocator(type))
                         .filter(Constructor::trySetAccessible);
             } catch (ReflectiveOperationException | RuntimeException | LinkageError unavailable) {
                 return Optional.empty();
@@ -65,12 +66,6 @@ final class Twins {
         } catch (ReflectiveOperationException | IllegalArgumentException rejected) {
             return null;
         }
-    }
-
-    private static Constructor<?> canonical(Class<?> type) throws NoSuchMethodException {
-        return type.getDeclaredConstructor(Stream.of(type.getRecordComponents())
-                .map(RecordComponent::getType)
-                .toArray(Class<?>[]::new));
     }
 
     /** Uses the factory that the JDK keeps for serialization libraries (JEP 260). A custom runtime may lack it. */

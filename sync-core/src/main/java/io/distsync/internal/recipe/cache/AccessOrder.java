@@ -1,5 +1,6 @@
 package io.distsync.internal.recipe.cache;
 
+import io.distsync.internal.value.Classes;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -24,7 +25,7 @@ public final class AccessOrder {
         }
         Map<Object, Object> probe = (Map<Object, Object>) linked.clone();
         if (probe.size() < 2) {
-            if (!KeyAndValueFields.isJdkClass(probe.getClass())) {
+            if (!Classes.isJdk(probe.getClass())) {
                 return true; // a subclass may reject or react to new entries
             }
             probe.put(new Object(), "");

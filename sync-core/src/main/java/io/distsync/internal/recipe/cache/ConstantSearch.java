@@ -1,5 +1,8 @@
 package io.distsync.internal.recipe.cache;
 
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -50,7 +53,7 @@ public final class ConstantSearch {
 
     /** Returns the static fields that may hold a constant of the class. */
     public List<Field> candidates(Class<?> type) {
-        if (KeyAndValueFields.isJdkClass(type)) {
+        if (Classes.isJdk(type)) {
             return List.of();
         }
         if (holders.add(type)) {
@@ -62,7 +65,7 @@ public final class ConstantSearch {
     /** Returns the value of a static field, or {@code null} if its class cannot be initialized. */
     public static @Nullable Object valueOf(Field field) {
         try {
-            return KeyAndValueFields.read(field, null);
+            return Fields.read(field, null);
         } catch (LinkageError e) {
             return null;
         }
@@ -73,15 +76,15 @@ public final class ConstantSearch {
      * no state or belongs to a class that keeps its instances in a static collection.
      */
     public static boolean mayBeUnnamed(Class<?> type) {
-        return !KeyAndValueFields.isJdkClass(type)
+        return !Classes.isJdk(type)
                 && !type.isArray()
-                && !KeyAndValueFields.hasEquals(type)
-                && (KeyAndValueFields.of(type).isEmpty()
+                && !Classes.hasEquals(type)
+                && (Fields.of(type).isEmpty()
                         || STATIC_FIELDS.get(type).stream().anyMatch(field -> isRegistry(field, type)));
     }
 
     private List<Field> search(Class<?> type) {
-        boolean hasEquals = KeyAndValueFields.hasEquals(type);
+        boolean hasEquals = Classes.hasEquals(type);
         return (hasEquals ? Stream.<Class<?>>of(type) : holders.stream())
                 .flatMap(holder -> STATIC_FIELDS.get(holder).stream())
                 .filter(field -> field.getType().isAssignableFrom(type))
@@ -91,17 +94,14 @@ public final class ConstantSearch {
     }
 
     private static boolean isRegistry(Field field, Class<?> type) {
-        Class<?> container = field.getType();
-        return (container.isArray()
-                        || Collection.class.isAssignableFrom(container)
-                        || Map.class.isAssignableFrom(container))
+        return Containers.isContainer(field.getType())
                 && field.getDeclaringClass() == type
                 && List.of(field.getGenericType().getTypeName().split("[<>, \\[]+"))
                         .contains(type.getName());
     }
 
     private static void addRelated(@Nullable Class<?> type, Set<Class<?>> related) {
-        if (type == null || KeyAndValueFields.isJdkClass(type) || !related.add(type)) {
+        if (type == null || Classes.isJdk(type) || !related.add(type)) {
             return;
         }
         try {

@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.recipe.cache.AccessOrder;
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,8 +91,8 @@ enum Container {
         }
         Container general = value instanceof Map ? MAP : value instanceof Set ? SET : LIST;
         // A collection of another library may load its elements lazily, or compare them in its own way.
-        boolean ordinary = ObjectLayout.isJdkClass(value.getClass())
-                || value.getClass().getName().startsWith("kotlin.collections.");
+        boolean ordinary =
+                Classes.isJdk(value.getClass()) || value.getClass().getName().startsWith("kotlin.collections.");
         if (isInternalToJdk(value) || (ordinary && declared.isInterface() && declared.isAssignableFrom(general.type))) {
             return standIn(value, general);
         }
@@ -168,14 +169,14 @@ enum Container {
 
     private static boolean isModifiable(Object value) {
         Class<?> type = value.getClass();
-        return ObjectLayout.isJdkClass(type)
+        return Classes.isJdk(type)
                 && (Modifier.isPublic(type.getModifiers())
                         || value instanceof EnumSet
                         || type.getName().startsWith("java.util.Collections$Synchronized"));
     }
 
     private static boolean isInternalToJdk(Object value) {
-        return ObjectLayout.isJdkClass(value.getClass())
+        return Classes.isJdk(value.getClass())
                 && !Modifier.isPublic(value.getClass().getModifiers())
                 && !(value instanceof SortedSet
                         || value instanceof SortedMap

@@ -1,10 +1,10 @@
 package io.distsync.boot.internal.cache;
 
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,6 @@ final class ObjectLayout {
 
     private static final Set<String> SERIALIZATION_HOOKS =
             Set.of("readObject", "readExternal", "readResolve", "writeReplace");
-    private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
     private static final ClassValue<ObjectLayout> LAYOUTS = new ClassValue<>() {
         @Override
         protected ObjectLayout computeValue(Class<?> type) {
@@ -39,12 +38,12 @@ final class ObjectLayout {
     private final SpringObjenesis allocator = new SpringObjenesis();
 
     private ObjectLayout(Class<?> type) {
-        if (isJdkClass(type) || type.isHidden() || Proxy.isProxyClass(type)) {
+        if (Classes.isJdk(type) || type.isHidden() || Proxy.isProxyClass(type)) {
             throw new IllegalArgumentException(
                     type.getName() + " is not a supported value type, a record or a plain class");
         }
         this.type = type;
-        this.fields = type.isRecord() ? componentsOf(type) : fieldsOf(type);
+        this.fields = type.isRecord() ? Fields.ofRecord(type) : fieldsOf(type);
         for (Field field : fields) {
             if (!field.trySetAccessible()) {
                 throw new IllegalArgumentException("the field '" + field + "' is not accessible");
@@ -56,10 +55,10 @@ final class ObjectLayout {
         }
         this.signature = signature(ObjectLayout::describe);
         this.untypedSignature =
-                fields.stream().anyMatch(ObjectLayout::isTransient) ? null : signature(ObjectLayout::describeUntyped);
+                fields.stream().anyMatch(Fields::isTransient) ? null : signature(ObjectLayout::describeUntyped);
         this.hasSerializationHooks = Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                 .anyMatch(method -> SERIALIZATION_HOOKS.contains(method.getName()));
-        this.recordConstructor = type.isRecord() ? canonicalConstructor(type, fields) : null;
+        this.recordConstructor = type.isRecord() ? canonicalConstructor(type) : null;
     }
 
     /**
@@ -69,11 +68,6 @@ final class ObjectLayout {
      */
     static ObjectLayout of(Class<?> type) {
         return LAYOUTS.get(type);
-    }
-
-    static boolean isJdkClass(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        return loader == null || loader == PLATFORM;
     }
 
     List<Field> fields() {
@@ -98,8 +92,7 @@ final class ObjectLayout {
     boolean haveEqualScalars(Object first, Object second) {
         return fields.stream()
                 .filter(field -> isScalar(field.getType()))
-                .allMatch(field -> Objects.deepEquals(
-                        ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second)));
+                .allMatch(field -> Objects.deepEquals(Fields.read(field, first), Fields.read(field, second)));
     }
 
     /** Returns whether the class customizes Java serialization. Its fields may then not hold all of its state. */
@@ -120,16 +113,9 @@ final class ObjectLayout {
         return allocator.newInstance(type);
     }
 
-    private static List<Field> componentsOf(Class<?> type) {
-        return Stream.of(type.getRecordComponents())
-                .map(component -> Objects.requireNonNull(ReflectionUtils.findField(type, component.getName())))
-                .toList();
-    }
-
     private static List<Field> fieldsOf(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, fields::add, field -> !Modifier.isStatic(field.getModifiers()));
-        if (fields.stream().anyMatch(field -> isJdkClass(field.getDeclaringClass()))) {
+        List<Field> fields = Fields.of(type);
+        if (fields.stream().anyMatch(field -> Classes.isJdk(field.getDeclaringClass()))) {
             throw new IllegalArgumentException(type.getName() + " inherits state from a class of the JDK");
         }
         // Scalars come first, so an object in a cycle has its id before a set asks for its hash code.
@@ -145,11 +131,8 @@ final class ObjectLayout {
     }
 
     private static String describe(Field field) {
-        return (isTransient(field) ? "transient " : "") + field.getGenericType().getTypeName() + " " + field.getName();
-    }
-
-    private static boolean isTransient(Field field) {
-        return Modifier.isTransient(field.getModifiers());
+        return (Fields.isTransient(field) ? "transient " : "")
+                + field.getGenericType().getTypeName() + " " + field.getName();
     }
 
     private static String describeUntyped(Field field) {
@@ -162,10 +145,9 @@ final class ObjectLayout {
         return type.isPrimitive() || type.isEnum() || Scalar.forClass(type) != null;
     }
 
-    private static Constructor<?> canonicalConstructor(Class<?> type, List<Field> components) {
+    private static Constructor<?> canonicalConstructor(Class<?> type) {
         try {
-            return ReflectionUtils.accessibleConstructor(
-                    type, components.stream().map(Field::getType).toArray(Class<?>[]::new));
+            return Classes.canonicalConstructor(type);
         } catch (NoSuchMethodException e) {
             throw new IllegalArgumentException("the constructor of " + type.getName() + " is not accessible", e);
         }

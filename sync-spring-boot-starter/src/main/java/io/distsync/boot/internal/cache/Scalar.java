@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.cache;
 
+import io.distsync.internal.value.Classes;
 import java.io.File;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -95,7 +96,7 @@ record Scalar<T>(String tag, Class<T> type, Function<T, String> printer, Functio
     }
 
     static @Nullable Scalar<?> forClass(Class<?> type) {
-        if (!ObjectLayout.isJdkClass(type)) {
+        if (!Classes.isJdk(type)) {
             return null;
         }
         Optional<Scalar<?>> known = BY_CLASS.get(type);

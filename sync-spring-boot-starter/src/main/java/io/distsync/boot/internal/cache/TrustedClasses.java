@@ -1,8 +1,9 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.recipe.cache.ConstantSearch;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
@@ -14,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The classes that a stored value may name: classes in trusted packages, declared result types with the types of their
@@ -67,20 +67,19 @@ public final class TrustedClasses {
         classes.put(type.getName(), type);
         if (type.isArray()) {
             trust(type.getComponentType());
-        } else if (!ObjectLayout.isJdkClass(type)) {
+        } else if (!Classes.isJdk(type)) {
             try {
                 trustMembers(type);
-            } catch (IllegalStateException | TypeNotPresentException | LinkageError ignored) {
+            } catch (TypeNotPresentException | LinkageError ignored) {
                 // A field refers to an optional library that is absent, so no value can contain that type.
             }
         }
     }
 
     private void trustMembers(Class<?> type) {
-        ReflectionUtils.doWithFields(
-                type,
-                field -> trust(field.getGenericType()),
-                field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
+        Fields.of(type).stream()
+                .filter(field -> !Fields.isTransient(field))
+                .forEach(field -> trust(field.getGenericType()));
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::trust);
         }

@@ -1,9 +1,9 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.recipe.cache.ConstantSearch;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -120,7 +120,7 @@ final class ValueDecoder {
         parts.set(number, record);
         checks.add(() -> {
             for (int i = 0; i < components.length; i++) {
-                if (!Objects.deepEquals(components[i], ReflectionUtils.getField(fields.get(i), record))) {
+                if (!Objects.deepEquals(components[i], Fields.read(fields.get(i), record))) {
                     throw new IllegalArgumentException("the constructor changes the field '" + fields.get(i) + "'");
                 }
             }
@@ -133,7 +133,7 @@ final class ValueDecoder {
         objects.add(object);
         for (int i = 0; i < contents.size(); i++) {
             Field field = layout.fields().get(i);
-            if (contents.get(i) != null || !Modifier.isTransient(field.getModifiers())) {
+            if (contents.get(i) != null || !Fields.isTransient(field)) {
                 ReflectionUtils.setField(field, object, decodeFor(field, contents.get(i)));
             }
         }
@@ -186,8 +186,8 @@ final class ValueDecoder {
 
     private Object constant(Class<?> type, String name) {
         return constants.candidates(type).stream()
-                .filter(field -> Modifier.isFinal(field.getModifiers())
-                        && CacheValueFormat.nameOf(field).equals(name))
+                .filter(field ->
+                        Fields.isFinal(field) && CacheValueFormat.nameOf(field).equals(name))
                 .map(ConstantSearch::valueOf)
                 .filter(value -> value != null && value.getClass() == type)
                 .findFirst()

@@ -1,9 +1,9 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.recipe.cache.ConstantSearch;
-import java.lang.reflect.Array;
+import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ReflectionUtils;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes one value in the form of {@link CacheValueFormat}. A value that a copy would change causes an exception. */
@@ -100,9 +99,7 @@ final class ValueEncoder {
     private void describeArray(Object array) {
         if (isNewPart(array)) {
             head(CacheValueFormat.ARRAY, array.getClass().getComponentType());
-            for (int i = 0; i < Array.getLength(array); i++) {
-                write(Array.get(array, i));
-            }
+            Containers.elements(array).forEach(this::write);
         }
     }
 
@@ -128,7 +125,7 @@ final class ValueEncoder {
         Class<?> type = value.getClass();
         Field constant = type.isHidden() ? null : constants.fieldOf(value);
         if (constant != null) {
-            if (!Modifier.isFinal(constant.getModifiers())) {
+            if (!Fields.isFinal(constant)) {
                 throw new IllegalArgumentException("the field '" + constant + "' holds it, but is not final");
             }
             head(CacheValueFormat.CONSTANT, type).writeString(CacheValueFormat.nameOf(constant));
@@ -163,8 +160,8 @@ final class ValueEncoder {
             json.writeNumber(number);
         }
         for (Field field : layout.fields()) {
-            Object content = ReflectionUtils.getField(field, value);
-            if (!Modifier.isTransient(field.getModifiers())) {
+            Object content = Fields.read(field, value);
+            if (!Fields.isTransient(field)) {
                 write(content, field.getType());
             } else {
                 describeTransient(field, content);
@@ -174,13 +171,11 @@ final class ValueEncoder {
 
     /** Stores no data of a transient field. Null stands for an unassigned field, and an empty container for itself. */
     private void describeTransient(Field field, @Nullable Object content) {
-        Class<?> type = field.getType();
-        Object unassigned = type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : null;
-        if (Objects.equals(unassigned, content)) {
+        if (Objects.equals(Fields.initialValue(field), content)) {
             json.writeNull();
         } else if ((content instanceof Collection || content instanceof Map)
                 && Container.keysOf(content).isEmpty()) {
-            write(content, type);
+            write(content, field.getType());
         } else {
             throw new IllegalArgumentException("a copy would lose the value of the field '" + field + "'");
         }

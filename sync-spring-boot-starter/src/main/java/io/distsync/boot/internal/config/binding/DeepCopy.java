@@ -1,24 +1,25 @@
 package io.distsync.boot.internal.config.binding;
 
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.CollectionFactory;
 import org.springframework.core.NativeDetector;
 import org.springframework.util.Assert;
-import org.springframework.util.ReflectionUtils;
 
 /** Copies an object field by field, so that the copy shares nothing mutable with it. */
 @SuppressWarnings("ReferenceEquality") // An immutable object is its own copy.
@@ -62,7 +63,7 @@ public final class DeepCopy {
             }
             return original;
         }
-        if (ObjectGraph.fields(type, false).isEmpty()) {
+        if (Fields.of(type).isEmpty()) {
             return original;
         }
         if (type.getName().startsWith("java.")) {
@@ -99,27 +100,27 @@ public final class DeepCopy {
 
     private Object copyRecord(Object original) throws ReflectiveOperationException {
         Class<?> type = original.getClass();
-        RecordComponent[] components = type.getRecordComponents();
-        @Nullable Object[] values = new Object[components.length];
+        List<Field> components = Fields.ofRecord(type);
+        @Nullable Object[] values = new Object[components.size()];
         boolean immutable = true;
-        for (int i = 0; i < components.length; i++) {
-            Field field = type.getDeclaredField(components[i].getName());
+        for (int i = 0; i < components.size(); i++) {
+            Field field = components.get(i);
             field.setAccessible(true);
             Object value = field.get(original);
             values[i] = copy(value);
             immutable &= values[i] == value;
         }
-        Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-        return immutable
-                ? original
-                : remember(
-                        original,
-                        ReflectionUtils.accessibleConstructor(type, types).newInstance(values));
+        if (immutable) {
+            return original;
+        }
+        Constructor<?> constructor = Classes.canonicalConstructor(type);
+        constructor.setAccessible(true);
+        return remember(original, constructor.newInstance(values));
     }
 
     private Object copyFields(Object original) throws ReflectiveOperationException {
         Object object = remember(original, Objects.requireNonNull(DryRun.blank(original.getClass())));
-        for (Field field : ObjectGraph.fields(original.getClass(), false)) {
+        for (Field field : Fields.of(original.getClass())) {
             field.setAccessible(true);
             field.set(object, copy(field.get(original)));
         }

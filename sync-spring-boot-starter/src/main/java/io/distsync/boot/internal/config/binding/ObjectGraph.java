@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.config.binding;
 
-import java.lang.reflect.Array;
+import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;
@@ -48,17 +49,13 @@ public final class ObjectGraph {
         return UNMODIFIABLE.matcher(object.getClass().getName()).matches();
     }
 
-    static List<Field> fields(Class<?> type, boolean statics) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, fields::add, field -> Modifier.isStatic(field.getModifiers()) == statics);
-        return fields;
-    }
-
     /** Returns the values of the accessible static fields. */
     static List<Object> staticValues(Class<?> type) {
-        return fields(type, true).stream()
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, fields::add, field -> Modifier.isStatic(field.getModifiers()));
+        return fields.stream()
                 .filter(Field::trySetAccessible)
-                .flatMap(field -> Stream.ofNullable(ReflectionUtils.getField(field, null)))
+                .flatMap(field -> Stream.ofNullable(Fields.read(field, null)))
                 .toList();
     }
 
@@ -98,7 +95,7 @@ public final class ObjectGraph {
             Map<Object, @Nullable Object> theirs = parts(right);
             Stream.concat(ours.keySet().stream(), theirs.keySet().stream())
                     .distinct()
-                    .filter(key -> !(key instanceof Field field && Modifier.isTransient(field.getModifiers())))
+                    .filter(key -> !(key instanceof Field field && Fields.isTransient(field)))
                     .forEach(key -> {
                         List<Object> child =
                                 Stream.concat(path.stream(), Stream.of(key)).toList();
@@ -137,9 +134,7 @@ public final class ObjectGraph {
     }
 
     private static boolean isAggregate(Object object) {
-        return object instanceof Map
-                || object instanceof Collection
-                || object.getClass().isArray();
+        return Containers.isContainer(object.getClass());
     }
 
     private static boolean isOpaque(Object object) {
@@ -153,16 +148,12 @@ public final class ObjectGraph {
         try {
             if (object instanceof Map<?, ?> map) {
                 parts.putAll(map);
-            } else if (object instanceof Collection<?> collection) {
-                collection.forEach(element -> parts.put(parts.size(), element));
-            } else if (object.getClass().isArray()) {
-                for (int i = 0; i < Array.getLength(object); i++) {
-                    parts.put(i, Array.get(object, i));
-                }
+            } else if (Containers.isSequence(object)) {
+                Containers.elements(object).forEach(element -> parts.put(parts.size(), element));
             } else if (!isOpaque(object)) {
-                fields(object.getClass(), false).stream()
+                Fields.of(object.getClass()).stream()
                         .filter(Field::trySetAccessible)
-                        .forEach(field -> parts.put(field, ReflectionUtils.getField(field, object)));
+                        .forEach(field -> parts.put(field, Fields.read(field, object)));
             }
         } catch (RuntimeException | LinkageError ignored) {
             // Another thread modifies the collection, or the type of a field is missing.
