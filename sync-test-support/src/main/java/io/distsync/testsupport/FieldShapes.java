@@ -41,6 +41,9 @@ public final class FieldShapes {
         List<String> b = List.of("2");
         String m = "3";
 
+        @SuppressWarnings("EffectivelyPrivate") // Jackson treats a public field as a property.
+        public String p = "0";
+
         @Override
         public final boolean equals(@Nullable Object other) {
             return other instanceof Base && toString().equals(other.toString());
@@ -53,7 +56,7 @@ public final class FieldShapes {
 
         @Override
         public String toString() {
-            return z + b + m + SEPARATOR;
+            return z + b + m + p + SEPARATOR;
         }
     }
 
