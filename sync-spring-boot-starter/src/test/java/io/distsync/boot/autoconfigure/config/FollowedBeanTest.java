@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,31 @@ class FollowedBeanTest extends ConfigApplications {
         app.set("p.limit=2");
         assertThat(live(app)).isSameAs(app.bean(Account.class));
         assertThat(output).contains(NOT_LIVE);
+    }
+
+    @ConfigurationProperties("p")
+    static class Owned extends Account {
+        X500Principal owner = new X500Principal("CN=default");
+    }
+
+    @Test
+    void replacedJdkObjectOutsideTheJavaPackagesIsNotLost(CapturedOutput output) {
+        App app = start(application(Owned.class, AccountClient.class), IMPORT);
+        app.bean(Owned.class).owner = new X500Principal("CN=assigned");
+
+        app.set("p.limit=2");
+
+        assertThat(live(app)).isSameAs(app.bean(Owned.class));
+        assertThat(output).contains(NOT_LIVE, "modified its field 'owner'");
+    }
+
+    @Test
+    void unmodifiedJdkObjectDoesNotPreventAChange() {
+        App app = start(application(Owned.class, AccountClient.class), IMPORT);
+
+        app.set("p.limit=2");
+
+        assertThat(live(app).limit).isEqualTo(2);
     }
 
     @Test

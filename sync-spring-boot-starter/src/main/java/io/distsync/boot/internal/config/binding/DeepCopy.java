@@ -66,7 +66,7 @@ public final class DeepCopy {
         if (Fields.of(type).isEmpty()) {
             return original;
         }
-        if (type.getName().startsWith("java.")) {
+        if (Classes.isJdk(type)) {
             return original instanceof Map<?, ?> map ? copyMap(map) : copyCollection((Collection<?>) original);
         }
         return type.isRecord() ? copyRecord(original) : copyFields(original);

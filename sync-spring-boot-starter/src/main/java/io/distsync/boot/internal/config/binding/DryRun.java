@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.config.binding;
 
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Modifier;
 import java.util.BitSet;
 import java.util.Collection;
@@ -58,7 +59,7 @@ public final class DryRun extends AbstractBindHandler {
     @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"
     }) // The binder accepts null from a getter.
     private <T> T nested(Class<?> type, int depth) {
-        Object blank = type.isRecord() || type.getName().startsWith("java.") ? null : blank(type);
+        Object blank = type.isRecord() || Classes.isJdk(type) ? null : blank(type);
         blankDepths.set(depth, blank != null);
         return (T) blank;
     }

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.config.binding;
 
+import io.distsync.internal.value.Classes;
 import io.distsync.internal.value.Containers;
 import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
@@ -138,8 +139,7 @@ public final class ObjectGraph {
     }
 
     private static boolean isOpaque(Object object) {
-        return !isAggregate(object)
-                && (isValue(object) || object.getClass().getName().startsWith("java."));
+        return !isAggregate(object) && (isValue(object) || Classes.isJdk(object.getClass()));
     }
 
     /** Returns the entries, elements or accessible fields of an object. */

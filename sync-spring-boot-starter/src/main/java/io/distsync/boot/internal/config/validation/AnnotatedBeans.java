@@ -4,6 +4,7 @@ import io.distsync.boot.internal.config.binding.DeclaredBean;
 import io.distsync.boot.internal.config.document.DocumentSources;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.config.ConfigSnapshot;
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +77,7 @@ public final class AnnotatedBeans implements BeanPostProcessor, PriorityOrdered 
     }
 
     static boolean isOfApplication(Class<?> type) {
-        return !type.getName().startsWith("org.springframework.")
-                && !type.getName().startsWith("java.");
+        return !type.getName().startsWith("org.springframework.") && !Classes.isJdk(type);
     }
 
     /** Notes that the import has chosen the documents for the first beans. */
