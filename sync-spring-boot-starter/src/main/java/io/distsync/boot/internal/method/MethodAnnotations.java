@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.method;
 
+import io.distsync.internal.value.Classes;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.AnnotationFormatError;
 import java.lang.reflect.AnnotatedElement;
@@ -20,7 +21,7 @@ public final class MethodAnnotations {
     private static final ClassValue<Set<Class<?>>> PRESENT = new ClassValue<>() {
         @Override
         protected Set<Class<?>> computeValue(Class<?> type) {
-            return type.getName().startsWith("java.") ? Set.of() : collect(type);
+            return Classes.isJdk(type) ? Set.of() : collect(type);
         }
     };
 
