@@ -25,10 +25,10 @@ record Observation(Kind kind, String subject, long nanos, long number, String te
         RECEIVED,
         /** The token in the text was valid for this number of nanoseconds. */
         HELD,
-        /** The node has ended its calls. */
-        DRAINED,
-        /** The node has stopped its job, its handler and its projection. */
-        RESIGNED,
+        /** This number of entries of the stored map contain the write with the id in the text. */
+        STORED,
+        /** The node has completed the command in the text. */
+        COMPLETED,
         PROBLEM;
 
         void report(String subject, long number, Object text) {

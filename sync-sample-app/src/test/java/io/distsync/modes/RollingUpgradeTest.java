@@ -3,6 +3,7 @@ package io.distsync.modes;
 import static io.distsync.modes.UpgradeLoad.EVENTS;
 import static io.distsync.modes.UpgradeLoad.JOB;
 import static io.distsync.modes.UpgradeLoad.LOCK;
+import static io.distsync.modes.UpgradeLoad.MAP;
 import static io.distsync.modes.UpgradeLoad.NODE;
 import static io.distsync.modes.UpgradeLoad.PROJECTION;
 import static io.distsync.modes.UpgradeLoad.STATE;
@@ -11,10 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.lease.FencingToken;
 import io.distsync.modes.Observation.Kind;
+import io.distsync.modes.UpgradeNode.Command;
+import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,10 +31,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.core.io.ClassPathResource;
 
 /**
  * Upgrades three nodes of a published release under an {@link UpgradeLoad}, by the steps of {@code docs/operations/upgrading.md},
@@ -44,6 +50,11 @@ class RollingUpgradeTest {
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
 
+    private static final String LATEST_LAYOUT = "3";
+
+    /** A map of several pages. */
+    private static final int SMALL = 3_000;
+
     /** The test spends most of its time starting JVMs. */
     private static final List<String> QUICK_START =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
@@ -53,46 +64,99 @@ class RollingUpgradeTest {
 
     private final List<Node> started = new ArrayList<>();
     private final Deque<Node> running = new ArrayDeque<>();
+    private final List<String> options = new ArrayList<>();
 
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, PREVIOUS);
+        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "2"));
+    }
+
+    @Test
+    void scriptMigratesTheTablesUnderNodesOfBothReleases() throws IOException {
+        run(Store.Mode.JDBC, PREVIOUS, UpgradeMap.LARGE, store -> {
+            options.add("--keep-layout");
+            replaceOldest(store, CURRENT);
+            assertThat(layout(store)).isEqualTo("2");
+            String script = new ClassPathResource("io/distsync/backend/jdbc/layouts/distsync-layout-3.sql")
+                    .getContentAsString(StandardCharsets.UTF_8);
+            PostgresServer.shared().execute(store.database(), script);
+            assertThat(layout(store)).isEqualTo(LATEST_LAYOUT);
+            awaitWork(running);
+        });
     }
 
     /** The nodes of this release take no turns, and create a PostgreSQL database with layout 1. */
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterOfAnEarlierReleaseKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
-        run(mode, "0.2.0");
+        run(mode, "0.2.0", SMALL, store -> upgradeFirstNode(store, mode, "1"));
     }
 
-    private void run(Store.Mode mode, String published) throws IOException {
+    private void run(Store.Mode mode, String published, int entries, Step firstUpgrade) throws IOException {
+        options.add("--entries=" + entries);
         try (Store store = new Store(mode, directory)) {
             store.expect(NAMES);
             try {
-                upgradeAndRollBack(store, published);
+                startCluster(store, published);
+                firstUpgrade.perform(store);
+                for (String release : List.of(CURRENT, CURRENT, published)) {
+                    replaceOldest(store, release);
+                }
                 handOverTo(running.getLast());
                 verify(running.getLast());
+                verifyMap(running);
             } finally {
                 started.forEach(node -> node.jvm.close());
             }
         }
     }
 
-    private void upgradeAndRollBack(Store store, String published) throws IOException {
+    private void startCluster(Store store, String published) throws IOException {
         for (String name : NAMES) {
             start(store, name, published);
         }
+        perform(List.of(running.getFirst()), Command.FILL_MAP);
+        perform(running, Command.RESUME_MAP);
         awaitWork(running);
-        for (String release : List.of(CURRENT, CURRENT, CURRENT, published)) {
-            Node oldest = running.remove();
-            oldest.jvm.process().getOutputStream().close();
-            awaitWhileHealthy(oldest + " stops", () -> !oldest.jvm.process().isAlive());
-            assertThat(oldest.jvm.awaitExit()).as("the exit code of %s", oldest).isZero();
-            start(store, oldest.name, release);
-            awaitWork(running);
+    }
+
+    /** In PostgreSQL mode, the first new node migrates the tables. */
+    private void upgradeFirstNode(Store store, Store.Mode mode, String publishedLayout) throws IOException {
+        if (mode == Store.Mode.JDBC) {
+            assertThat(layout(store)).isEqualTo(publishedLayout);
         }
+        replaceOldest(store, CURRENT);
+        if (mode == Store.Mode.JDBC) {
+            awaitWhileHealthy("the tables are migrated", () -> layout(store).equals(LATEST_LAYOUT));
+        }
+    }
+
+    private static String layout(Store store) {
+        return String.valueOf(PostgresServer.shared().query(store.database(), "SELECT layout FROM sync_store"));
+    }
+
+    /** The writes to the map pause only for the comparison, so each node stops and starts under load. */
+    private void replaceOldest(Store store, String release) throws IOException {
+        List<Node> leaving = List.of(running.getFirst());
+        verifyMap(leaving);
+        perform(running, Command.RESUME_MAP);
+        perform(leaving, Command.DRAIN, Command.RESIGN);
+        Node oldest = running.remove();
+        oldest.jvm.process().getOutputStream().close();
+        awaitWhileHealthy(oldest + " stops", () -> !oldest.jvm.process().isAlive());
+        assertThat(oldest.jvm.awaitExit()).as("the exit code of %s", oldest).isZero();
+        start(store, oldest.name, release);
+        perform(List.of(running.getLast()), Command.RESUME_MAP);
+        awaitWork(running);
+    }
+
+    private void perform(Collection<Node> nodes, Command... commands) throws IOException {
+        long since = System.nanoTime();
+        for (Node node : nodes) {
+            node.send(commands);
+        }
+        awaitMore(nodes, Kind.COMPLETED, NODE, since, nodes.size() * commands.length);
     }
 
     private void start(Store store, String name, String release) throws IOException {
@@ -100,6 +164,10 @@ class RollingUpgradeTest {
         words.addAll(List.of("-cp", release.equals(CURRENT) ? Jvm.CLASS_PATH : Jvm.classPathOf(release)));
         words.addAll(List.of(UpgradeNode.class.getName(), "--node=" + name + started.size()));
         words.addAll(store.arguments(name));
+        words.addAll(options);
+        if (!release.equals(CURRENT)) {
+            words.add("--published");
+        }
         Node node = new Node(name, release, Jvm.start(directory, words));
         started.add(node);
         running.add(node);
@@ -109,10 +177,7 @@ class RollingUpgradeTest {
     private void handOverTo(Node heir) throws IOException {
         for (Node node : running) {
             if (!node.equals(heir)) {
-                node.proceed(2);
-                awaitWhileHealthy(
-                        node + " resigns",
-                        () -> !node.observed(Kind.RESIGNED, NODE).isEmpty());
+                perform(List.of(node), Command.DRAIN, Command.RESIGN);
             }
         }
         awaitWork(List.of(heir));
@@ -132,6 +197,11 @@ class RollingUpgradeTest {
             awaitMore(List.of(node), Kind.NOT_APPLIED, STATE, since, 1);
             awaitMore(List.of(node), Kind.ACKNOWLEDGED, EVENTS, since, 5);
             awaitMore(List.of(node), Kind.HELD, LOCK, since, 2);
+            awaitMore(List.of(node), Kind.ACKNOWLEDGED, MAP, since, 5);
+            // A published release may load a changing map again and again, until the writes pause.
+            if (node.release.equals(CURRENT)) {
+                awaitMore(List.of(node), Kind.RECEIVED, MAP, since, 20);
+            }
         }
         awaitMore(nodes, Kind.RECEIVED, EVENTS, since, 5);
         awaitMore(nodes, Kind.RECEIVED, PROJECTION, since, 5);
@@ -148,9 +218,7 @@ class RollingUpgradeTest {
     }
 
     private void verify(Node lastWriter) throws IOException {
-        lastWriter.proceed(1);
-        awaitWhileHealthy(
-                "the calls end", () -> !lastWriter.observed(Kind.DRAINED, NODE).isEmpty());
+        perform(List.of(lastWriter), Command.DRAIN);
         running.forEach(node -> awaitLastWrite(node, STATE, STATE));
         awaitLastWrite(lastWriter, EVENTS, EVENTS);
         awaitLastWrite(lastWriter, EVENTS, PROJECTION);
@@ -171,6 +239,28 @@ class RollingUpgradeTest {
                         .sorted());
         assertOneHolderAtATime(LOCK);
         assertOneHolderAtATime(JOB);
+    }
+
+    /** Pauses the writes to the map. Each given node then compares its copy with the store, which it does once before it stops. */
+    private void verifyMap(Collection<Node> nodes) throws IOException {
+        perform(running, Command.PAUSE_MAP);
+        perform(nodes, Command.AUDIT_MAP);
+        assertHealthy();
+        for (Node node : nodes) {
+            assertThat(node.observed(Kind.STORED, MAP))
+                    .filteredOn(write -> write.number() != UpgradeMap.ENTRIES_PER_WRITE)
+                    .as("the partial or repeated writes that %s reads", node)
+                    .isEmpty();
+            Set<String> unknown = mapWrites(started, Kind.UNKNOWN);
+            assertThat(mapWrites(List.of(node), Kind.STORED))
+                    .filteredOn(id -> !unknown.contains(id))
+                    .as("the writes that %s reads", node)
+                    .hasSameElementsAs(mapWrites(started, Kind.ACKNOWLEDGED));
+        }
+    }
+
+    private static Set<String> mapWrites(Collection<Node> nodes, Kind kind) {
+        return observed(nodes, kind, MAP).map(Observation::text).collect(Collectors.toSet());
     }
 
     private void awaitLastWrite(Node node, String subject, String receiver) {
@@ -250,6 +340,11 @@ class RollingUpgradeTest {
         assertThat(running).allMatch(node -> node.jvm.process().isAlive(), "is alive");
     }
 
+    private interface Step {
+
+        void perform(Store store) throws IOException;
+    }
+
     private record Write(long number, String id) {}
 
     /** The test's side of one {@link UpgradeNode}. */
@@ -274,9 +369,10 @@ class RollingUpgradeTest {
                     : location.endsWith("-" + release + ".jar");
         }
 
-        /** Lets the node take further steps of its shutdown. */
-        void proceed(int steps) throws IOException {
-            jvm.process().getOutputStream().write(new byte[steps]);
+        void send(Command... commands) throws IOException {
+            for (Command command : commands) {
+                jvm.process().getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
+            }
             jvm.process().getOutputStream().flush();
         }
 

@@ -86,6 +86,11 @@ final class Store implements AutoCloseable {
         return port;
     }
 
+    /** Returns the name of the database on the shared PostgreSQL server. */
+    String database() {
+        return database;
+    }
+
     /** Returns the Raft directory of a node. */
     Path directory(String node) {
         return directory.resolve(node);

@@ -38,13 +38,14 @@ final class UpgradeLoad {
 
     static final String NODE = "node";
     static final String STATE = "state";
+    static final String MAP = "map";
     static final String EVENTS = "events";
     static final String PROJECTION = "projection";
     static final String LOCK = "lock";
     static final String JOB = "job";
 
-    /** Long enough that a slow listener has no reason to be reset. */
-    static final int BACKLOG = 100_000;
+    /** Long enough that a slow listener of the state has no reason to be reset. */
+    static final int BACKLOG = 20_000;
 
     static final Topic<Tally> TALLY = Topic.of("tally", Tally.class)
             .withInitial(() -> new Tally(0, "none"))
@@ -68,6 +69,7 @@ final class UpgradeLoad {
 
     private final String node;
     private final SyncService service;
+    private final UpgradeMap map;
     private final SyncLocks locks;
     private final SyncElections elections;
     private final SyncJobs jobs;
@@ -78,9 +80,10 @@ final class UpgradeLoad {
     /** Only the caller that takes the lock uses this field. */
     private @Nullable FencingToken earlierToken;
 
-    UpgradeLoad(String node, SyncService service) {
+    UpgradeLoad(String node, SyncService service, UpgradeMap map) {
         this.node = node;
         this.service = service;
+        this.map = map;
         locks = SyncLocks.using(service);
         elections = SyncElections.builder(service).owner(node).build();
         jobs = SyncJobs.builder(service).node(node).build();
@@ -108,7 +111,7 @@ final class UpgradeLoad {
                 JobSchedule.fixedRate(JOB_PERIOD),
                 JobOptions.defaults().withCatchUp(JobOptions.ALL).withRepeats(100),
                 UpgradeLoad::run);
-        List.<Runnable>of(this::update, this::update, this::updateUnderLock, this::append)
+        List.<Runnable>of(this::update, this::update, this::updateUnderLock, this::append, () -> map.write(nextId()))
                 .forEach(this::repeat);
     }
 
@@ -176,7 +179,7 @@ final class UpgradeLoad {
 
     /** Returns whether the write was acknowledged. On a slow machine, a retry that loses a race can have an unknown outcome. */
     private boolean write(String subject, ToLongFunction<String> call) {
-        String id = node + ":" + writes.incrementAndGet();
+        String id = nextId();
         try {
             Kind.ACKNOWLEDGED.report(subject, call.applyAsLong(id), id);
             return true;
@@ -186,6 +189,10 @@ final class UpgradeLoad {
             Kind.UNKNOWN.report(subject, 0, id);
         }
         return false;
+    }
+
+    private String nextId() {
+        return node + ":" + writes.incrementAndGet();
     }
 
     /** A holder never becomes valid again, so one check covers all the time before it. */
@@ -204,15 +211,13 @@ final class UpgradeLoad {
         if (!callers.awaitTermination(Jvm.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("a call has outlasted its timeout");
         }
-        Kind.DRAINED.report(NODE, 0, node);
     }
 
-    /** Closes the recipes. The listener continues. */
+    /** Closes the recipes. The listeners continue. */
     void resign() {
         jobs.close();
         events.close();
         elections.close();
         locks.close();
-        Kind.RESIGNED.report(NODE, 0, node);
     }
 }

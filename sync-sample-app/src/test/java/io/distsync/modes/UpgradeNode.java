@@ -14,7 +14,10 @@ import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.modes.Observation.Kind;
 import io.lettuce.core.RedisURI;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +31,8 @@ import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * A process that runs an {@link UpgradeLoad} with the release on its class path. It stops gracefully in three steps, each of
- * which waits for a byte of input or for its end: it ends its calls, closes its recipes, and closes the service.
+ * A process that runs an {@link UpgradeLoad} with the release on its class path. Each line of its input is a
+ * {@link Command}. At the end of the input, it closes the service.
  */
 public final class UpgradeNode {
 
@@ -39,8 +42,17 @@ public final class UpgradeNode {
     /** Long enough that a slow machine keeps its leader. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Low enough that each release starts from a snapshot of the other. */
-    private static final int SNAPSHOT_THRESHOLD_BYTES = 64 << 10;
+    /** Low enough that a new member starts from a snapshot of the published release. */
+    private static final int SNAPSHOT_THRESHOLD_BYTES = 1 << 20;
+
+    enum Command {
+        FILL_MAP,
+        RESUME_MAP,
+        PAUSE_MAP,
+        AUDIT_MAP,
+        DRAIN,
+        RESIGN
+    }
 
     private final SimpleCommandLinePropertySource options;
 
@@ -48,7 +60,10 @@ public final class UpgradeNode {
         options = new SimpleCommandLinePropertySource(arguments);
     }
 
-    /** Arguments: those of a {@link Store}, and {@code --node} with a name that no other process has had. */
+    /**
+     * Arguments: those of a {@link Store}, {@code --node} with a name that no other process has had, {@code --entries} with the
+     * size of the map, and the flags {@code --published} and {@code --keep-layout}.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             LoggerFactory.getLogger("uncaught").error("{} has failed", thread, failure);
@@ -61,10 +76,7 @@ public final class UpgradeNode {
 
     private void run() throws IOException, InterruptedException {
         try (SyncBackend backend = openBackend();
-                SyncService service = SyncService.builder(backend)
-                        .timeout(CALL_TIMEOUT)
-                        .listenerBuffer(UpgradeLoad.BACKLOG)
-                        .build()) {
+                SyncService service = openService(backend)) {
             DistributedSync<?> view = service.sync(UpgradeLoad.TALLY);
             eventually()
                     .atMost(Jvm.PATIENCE)
@@ -78,14 +90,56 @@ public final class UpgradeNode {
                         0,
                         type.getProtectionDomain().getCodeSource().getLocation());
             }
-            UpgradeLoad load = new UpgradeLoad(option("node"), service);
+            UpgradeMap map = new UpgradeMap(option("node"), service, Integer.parseInt(option("entries")));
+            if (isPublished()) {
+                map.followWithSnapshots();
+            } else {
+                map.followWithLambda();
+            }
+            UpgradeLoad load = new UpgradeLoad(option("node"), service, map);
             load.start();
-            System.in.read();
-            load.drain();
-            System.in.read();
-            load.resign();
-            System.in.read();
+            runCommands(load, map);
+            if (backend instanceof RaftSyncBackend raft && !isPublished()) {
+                takeSnapshot(raft);
+            }
         }
+    }
+
+    /** Makes a rollback start from a snapshot of this build. A large state seldom reaches the threshold. */
+    private void takeSnapshot(RaftSyncBackend raft) {
+        eventually()
+                .dontCatchUncaughtExceptions()
+                .ignoreExceptions()
+                .untilAsserted(() -> raft.takeSnapshot(
+                                option("sync.raft.name"), raft.status().term())
+                        .toCompletableFuture()
+                        .join());
+    }
+
+    private static void runCommands(UpgradeLoad load, UpgradeMap map) throws IOException, InterruptedException {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            Command command = Command.valueOf(line);
+            switch (command) {
+                case FILL_MAP -> map.fill();
+                case RESUME_MAP -> map.resume();
+                case PAUSE_MAP -> map.pause();
+                case AUDIT_MAP -> map.audit();
+                case DRAIN -> load.drain();
+                case RESIGN -> load.resign();
+            }
+            Kind.COMPLETED.report(UpgradeLoad.NODE, 0, command);
+        }
+    }
+
+    /** A published release resets a listener that overflows its buffer, whereas this build continues from the log. */
+    private SyncService openService(SyncBackend backend) {
+        var builder = SyncService.builder(backend).timeout(CALL_TIMEOUT);
+        return (isPublished() ? builder.listenerBuffer(UpgradeLoad.BACKLOG) : builder).build();
+    }
+
+    private boolean isPublished() {
+        return options.containsProperty("published");
     }
 
     private SyncBackend openBackend() {
@@ -93,10 +147,11 @@ public final class UpgradeNode {
             case REDIS -> redis().build();
             case KAFKA ->
                 KafkaSyncBackend.builder(redis(), Map.of("bootstrap.servers", option("spring.kafka.bootstrap-servers")))
-                        .topics(Set.of(UpgradeLoad.TALLY.name()))
+                        .topics(Set.of(UpgradeLoad.TALLY.name(), UpgradeMap.TOPIC.name()))
                         .build();
             case JDBC ->
                 JdbcSyncBackend.builder(new DriverManagerDataSource(option("spring.datasource.url")))
+                        .createSchema(!options.containsProperty("keep-layout"))
                         .build();
             case RAFT ->
                 RaftSyncBackend.builder(Path.of(option("sync.raft.directory")))
