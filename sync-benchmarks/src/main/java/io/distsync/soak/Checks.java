@@ -22,7 +22,7 @@ final class Checks {
 
     /* Threads. One thread at a time runs the checks. */
 
-    private static final Pattern EMPTY_WHILE_IDLE = Pattern.compile("soak.(sessions|lock-|guard-|shared-)");
+    private static final Pattern EMPTY_WHILE_IDLE = Pattern.compile("soak.(sessions|expiring|lock-|guard-|shared-)");
 
     private final RunContext context;
     private final RunningNodes runningNodes;

@@ -83,6 +83,7 @@ final class Node implements AutoCloseable {
     private final JobRecipe jobs;
     private final EventRecipe events;
     private final BasketRecipe basket;
+    private final LargeMapRecipe largeMap;
     private final List<Recipe> recipes;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean leaving;
@@ -140,8 +141,16 @@ final class Node implements AutoCloseable {
         jobs = new JobRecipe(context, this, shards.group());
         events = new EventRecipe(context, this, elections, database);
         basket = new BasketRecipe(context, this);
-        recipes =
-                List.of(jobs, shards, events, basket, new CacheRecipe(context, this), new ConfigRecipe(context, this));
+        largeMap = new LargeMapRecipe(context, this);
+        recipes = List.of(
+                jobs,
+                shards,
+                events,
+                basket,
+                largeMap,
+                new ExpiryRecipe(context, this),
+                new CacheRecipe(context, this),
+                new ConfigRecipe(context, this));
     }
 
     /** Subscribes to the hot state, the conflated state and a random subset of the other states. */
@@ -293,6 +302,10 @@ final class Node implements AutoCloseable {
 
     BasketRecipe basket() {
         return basket;
+    }
+
+    LargeMapRecipe largeMap() {
+        return largeMap;
     }
 
     SyncService service() {

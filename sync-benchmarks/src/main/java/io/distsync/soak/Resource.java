@@ -10,10 +10,11 @@ enum Resource {
     /** The pools of PostgreSQL mode and the channels of Raft mode open connections when they need them. */
     CONNECTIONS("connections", 1, 1, 8),
     TOPICS("stored topics", 1, 1, 2),
-    ENTRIES("stored entries", 1, 1.1, 100),
+    /** The large map would widen the margin, and its size has an exact check. */
+    ENTRIES("stored entries beside the large map", 1, 1.1, 100),
     /** A topic in Redis gets one more key when its log first fills. */
     KEYS("keys in Redis", 1, 1.1, 10),
-    ROWS("rows in PostgreSQL", 1, 1.15, 500),
+    ROWS("rows in PostgreSQL", 1, 1.1, 500),
     STORE_MEMORY("memory of the store, MB", Sample.MEGABYTE, 1.25, 2),
     /** Compaction makes the files grow and shrink in turn, so their peak counts. */
     DISK("disk at its peak, MB", Sample.MEGABYTE, 1.5, 8);

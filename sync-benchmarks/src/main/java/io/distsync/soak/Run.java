@@ -85,9 +85,10 @@ final class Run {
                 context.violations().reasons());
     }
 
-    /** Waits for the store. The first commit also creates the tables or elects a leader. */
+    /** Waits for the store, and fills the large map. The first commit also creates the tables or elects a leader. */
     private void prepare() {
         context.repeat("the store accepts a commit", () -> nodes.first().texts().put("d0", "start"));
+        nodes.first().largeMap().fill();
     }
 
     /** Runs half of the load and an idle phase, and returns their samples. */
@@ -115,6 +116,10 @@ final class Run {
         }
         log.info("Idle after {} operations", context.operations().total());
         checks.checkWhileIdle();
+        if (!violations.hasAny()) {
+            Coverage.missingWhileIdle(context.observations())
+                    .forEach(kind -> violations.report("The run has no " + kind));
+        }
         procedures.trimAllEvents();
         if (!violations.await(plan.settling().toMillis())) {
             samples.add(sampler.whileIdle());

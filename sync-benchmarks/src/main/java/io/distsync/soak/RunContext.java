@@ -12,6 +12,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -44,6 +45,7 @@ final class RunContext {
     private final Progress dueTimes = new Progress(violations, "The job", false);
     private final Progress handledEvents = new Progress(violations, "The handler of", true);
     private final BasketVerifier baskets = new BasketVerifier(violations);
+    private final Set<ExpiryVerifier> expiryVerifiers = ConcurrentHashMap.newKeySet();
 
     RunContext(Plan plan, Store store) {
         this.plan = plan;
@@ -86,6 +88,11 @@ final class RunContext {
 
     BasketVerifier baskets() {
         return baskets;
+    }
+
+    /** Returns the listeners of the running nodes for expiring entries. */
+    Set<ExpiryVerifier> expiryVerifiers() {
+        return expiryVerifiers;
     }
 
     Progress dueTimes() {

@@ -53,7 +53,7 @@ final class Sampler {
             use.put(Resource.TOPICS, (long) topics.size());
             use.put(
                     Resource.ENTRIES,
-                    topics.stream().mapToLong(TopicDetails::entries).sum());
+                    topics.stream().mapToLong(TopicDetails::entries).sum() - LargeMapRecipe.SIZE);
         });
         use.put(Resource.HEAP, liveHeap());
         return sample(use);

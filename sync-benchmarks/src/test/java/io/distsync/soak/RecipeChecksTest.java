@@ -72,6 +72,19 @@ class RecipeChecksTest {
     }
 
     @Test
+    void detectsLostItemOfTheLargeMap() {
+        node.largeMap().fill();
+        node.largeMap().checkWhileIdle();
+        assertThat(violations()).isEmpty();
+
+        assertThat(node.service().map(LargeMapRecipe.TOPIC).remove(LargeMapRecipe.key(7)))
+                .isTrue();
+        node.largeMap().checkWhileIdle();
+
+        assertThat(violations()).singleElement().asString().contains("the store has 19999 items");
+    }
+
+    @Test
     void detectsEventOfATransactionThatRolledBack() throws InterruptedException {
         try (var store = EventStore.open(node.service(), Names.EVENTS, EventRecipe.TYPES)) {
             store.append("stream-0", Expected.version(0), List.of(EventRecipe.Counted.ROLLED_BACK));

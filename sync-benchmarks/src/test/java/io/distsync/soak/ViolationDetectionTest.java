@@ -238,11 +238,13 @@ class ViolationDetectionTest {
     }
 
     @Test
-    void detectsRunWithoutTurnsOrStagedAppends() {
+    void detectsRunThatLacksAPartOfTheLoad() {
         EventCounts observations = new EventCounts();
-        assertThat(Coverage.missing(Plan.Mode.REDIS, observations)).containsExactly(Coverage.TURNS);
+        assertThat(Coverage.missing(Plan.Mode.REDIS, observations))
+                .containsExactly(Coverage.TURNS, Coverage.LARGE_WRITES, Coverage.EXPIRIES, Coverage.EXTENSIONS);
+        assertThat(Coverage.missingWhileIdle(observations)).containsExactly(Coverage.LARGE_COPIES, Coverage.BURSTS);
 
-        observations.add(Coverage.TURNS);
+        Coverage.missing(Plan.Mode.REDIS, observations).forEach(observations::add);
 
         assertThat(Coverage.missing(Plan.Mode.REDIS, observations)).isEmpty();
         assertThat(Coverage.missing(Plan.Mode.POSTGRESQL, observations))
