@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
@@ -154,6 +155,62 @@ class StartupWorkTest {
             eventually().untilTrue(context.getBean(Scheduled.class).ran);
             assertThat(createdRecipes(context)).containsExactly(SyncJobs.class);
         });
+    }
+
+    /** A worker could not create the recipe while the bean that waits for it holds the container's lock. */
+    @Test
+    void lazyBeanBringsItsRecipeBeforeItsFirstCall() {
+        plain.withBean(Locked.class, Locked::new, bean -> bean.setLazyInit(true))
+                .withBean(Leading.class, Leading::new, bean -> bean.setLazyInit(true))
+                .run(context -> {
+                    context.getBean(Locked.class);
+                    context.getBean(Leading.class);
+
+                    assertThat(createdRecipes(context)).containsExactly(SyncLocks.class, SyncElections.class);
+                });
+    }
+
+    @Lazy
+    static class LocksThatNeedALockedBean {
+        @Bean
+        Locked locked() {
+            return new Locked();
+        }
+
+        @Bean
+        SyncLocks locks(SyncService service, Locked unused) {
+            return SyncLocks.using(service);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locked", "locks"})
+    void ownRecipeCanDependOnABeanWithItsAnnotation(String first) {
+        plain.withUserConfiguration(LocksThatNeedALockedBean.class).run(context -> {
+            context.getBean(first);
+
+            assertThatNoException().isThrownBy(context.getBean(Locked.class)::run);
+        });
+    }
+
+    record Closing(Locked locked, AtomicBoolean called) implements AutoCloseable {
+        @Override
+        public void close() {
+            locked.run();
+            called.set(true);
+        }
+    }
+
+    @Test
+    void beanCanCallALockedMethodWhileItIsDestroyed() {
+        AtomicBoolean called = new AtomicBoolean();
+
+        plain.withBean(Locked.class)
+                .withBean(AtomicBoolean.class, () -> called)
+                .withBean(Closing.class)
+                .run(context -> {});
+
+        assertThat(called).isTrue();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.distsync.boot.internal.annotation.MethodAdvice;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.SyncElections;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -82,11 +83,13 @@ public final class SyncElectionAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationSupport syncLeaderSupport(
-            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, ConfigurableBeanFactory beans) {
-        return new MethodAdvice<>(
-                methods,
-                () -> new LeaderInterceptor(
-                        methods, beans.getBean(Leaderships.class), beans.getBean(MissedCalls.class)),
-                beans);
+            AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
+            ObjectProvider<SyncElections> elections,
+            ConfigurableBeanFactory beans) {
+        Supplier<LeaderInterceptor> interceptor = () -> {
+            SyncElections unused = elections.getObject(); // The first call then finds this bean.
+            return new LeaderInterceptor(methods, beans.getBean(Leaderships.class), beans.getBean(MissedCalls.class));
+        };
+        return new MethodAdvice<>(methods, interceptor, beans);
     }
 }

@@ -89,6 +89,8 @@ public final class SyncLockAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationSupport syncLockedSupport(
             LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, ConfigurableBeanFactory beans) {
-        return new MethodAdvice<>(methods.methods(), interceptor::getObject, beans).aroundBody(it -> it::invokeBody);
+        return new MethodAdvice<>(methods.methods(), interceptor::getObject, beans)
+                .aroundBody(it -> it::invokeBody)
+                .dependingOn("syncLockedInterceptor");
     }
 }

@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.HierarchicalBeanFactory;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
@@ -22,7 +25,8 @@ import org.springframework.core.Ordered;
 
 /** Passes each bean to the {@link AnnotationSupport} of the annotations on its methods. An unused annotation creates no bean. */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class AnnotationPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+public final class AnnotationPostProcessor
+        implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
 
     /** A leadership check encloses the lock, and the loop over the shards encloses both. */
     private static final List<Route> ROUTES = List.of(
@@ -32,7 +36,8 @@ public final class AnnotationPostProcessor implements SmartInstantiationAwareBea
             new Route("syncJobSupport", List.of(SyncJob.class, SyncJob.List.class)),
             new Route("syncListenerSupport", List.of(SyncListener.class)));
 
-    private final HierarchicalBeanFactory beans;
+    private final ConfigurableBeanFactory beans;
+    private volatile boolean started;
 
     private record Route(String beanName, List<Class<? extends Annotation>> annotations) {
 
@@ -48,7 +53,7 @@ public final class AnnotationPostProcessor implements SmartInstantiationAwareBea
         }
     }
 
-    AnnotationPostProcessor(HierarchicalBeanFactory beans) {
+    AnnotationPostProcessor(ConfigurableBeanFactory beans) {
         this.beans = beans;
     }
 
@@ -57,8 +62,34 @@ public final class AnnotationPostProcessor implements SmartInstantiationAwareBea
         Object advised = bean;
         for (AnnotationSupport support : supportOfBean(bean)) {
             advised = support.advise(advised, beanName);
+            if (started) {
+                createRecipeForLateBean(support);
+            }
         }
         return advised;
+    }
+
+    /** Creates the used recipes, so that a fault in them fails the start instead of the first call. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        started = true;
+        for (Route route : ROUTES) {
+            if (beans.getSingleton(route.beanName()) instanceof AnnotationSupport support) {
+                support.createRecipe();
+            }
+        }
+    }
+
+    /** The first call may come from a thread that cannot create beans, because the holder of the container's lock waits for it. */
+    private static void createRecipeForLateBean(AnnotationSupport support) {
+        try {
+            support.createRecipe();
+        } catch (BeanCreationException e) {
+            // If the application's own recipe depends on the new bean, the first call obtains the recipe.
+            if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                throw e;
+            }
+        }
     }
 
     @Override

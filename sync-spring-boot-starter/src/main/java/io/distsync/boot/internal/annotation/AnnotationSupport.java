@@ -18,4 +18,7 @@ public interface AnnotationSupport {
 
     /** Receives the bean after it has received all other advice. */
     default void complete(Object bean, String beanName) {}
+
+    /** Creates the beans that the annotated methods need. It is called after the eager singletons exist, and for each later bean. */
+    default void createRecipe() {}
 }

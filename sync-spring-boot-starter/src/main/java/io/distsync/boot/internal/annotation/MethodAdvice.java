@@ -8,17 +8,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.env.Environment;
 
 /** Supports an annotation with an interceptor that runs outside the existing advice of a method. */
-public final class MethodAdvice<I extends MethodInterceptor> implements AnnotationSupport, SmartInitializingSingleton {
+public final class MethodAdvice<I extends MethodInterceptor> implements AnnotationSupport {
 
     private final AnnotatedMethods<?, ?> methods;
     private final Supplier<I> factory;
     private final ConfigurableBeanFactory beans;
     private final List<AnnotatedMethodPostProcessor> steps = new ArrayList<>();
+    private @Nullable String dependency;
     private volatile @Nullable I interceptor;
 
     /** Creates the advice. It obtains the interceptor only when it needs it, because that depends on the service. */
@@ -32,6 +32,12 @@ public final class MethodAdvice<I extends MethodInterceptor> implements Annotati
     /** Adds a part of the interceptor that runs inside the existing advice. */
     public MethodAdvice<I> aroundBody(Function<I, MethodInterceptor> part) {
         addStep(body -> part.apply(interceptor()).invoke(body), false);
+        return this;
+    }
+
+    /** Destroys each annotated bean, and the beans that use it, before the given bean. */
+    public MethodAdvice<I> dependingOn(String beanName) {
+        dependency = beanName;
         return this;
     }
 
@@ -59,6 +65,9 @@ public final class MethodAdvice<I extends MethodInterceptor> implements Annotati
 
     @Override
     public Object advise(Object bean, String beanName) {
+        if (dependency != null && beans.containsLocalBean(beanName)) {
+            beans.registerDependentBean(dependency, beanName);
+        }
         Object advised = bean;
         for (AnnotatedMethodPostProcessor step : steps) {
             advised = step.postProcessAfterInitialization(advised, beanName);
@@ -71,9 +80,8 @@ public final class MethodAdvice<I extends MethodInterceptor> implements Annotati
         return steps.get(0).determineBeanType(type, beanName);
     }
 
-    /** Creates the beans of the recipe, so that a fault in them fails the start instead of the first call. */
     @Override
-    public void afterSingletonsInstantiated() {
+    public void createRecipe() {
         I unused = interceptor();
     }
 }
