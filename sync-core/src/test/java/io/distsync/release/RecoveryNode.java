@@ -9,23 +9,23 @@ import io.distsync.backup.BackupRecord;
 import io.distsync.backup.SyncBackups;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
-import io.distsync.internal.recipe.inventory.Loss;
-import io.distsync.internal.recipe.inventory.LossWatch;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the commands for recovery. It uses the internal {@link LossWatch}, because only the starter creates one. */
+/** Executes the commands for recovery. It uses the internal {@code LossWatch}, because only the starter creates one. */
 final class RecoveryNode implements RecoveryCommands {
 
     private final String owner;
     private final SyncBackend backend;
     private final SyncService service;
-    private @Nullable LossWatch watch;
+    private @Nullable Object watch;
 
     RecoveryNode(String owner, SyncBackend backend, SyncService service) {
         this.owner = owner;
@@ -75,23 +75,50 @@ final class RecoveryNode implements RecoveryCommands {
 
     @Override
     public @Nullable String checkForLoss() {
-        return watch().check()
-                .map(loss -> loss.node() + " at " + loss.detected() + ": " + loss.evidence())
+        return loss("check")
+                .map(loss -> call(loss, "node") + " at " + call(loss, "detected") + ": " + call(loss, "evidence"))
                 .orElse(null);
     }
 
     @Override
     public boolean acknowledgeLoss() {
-        Loss loss = watch().current().orElseThrow();
-        return watch().acknowledge(loss.detected().toString());
+        Object detected = call(loss("current").orElseThrow(), "detected");
+        return (Boolean) call(watch(), "acknowledge", detected.toString());
     }
 
-    /** The watch is not started, so it checks only on command. */
-    private LossWatch watch() {
+    private Optional<?> loss(String method) {
+        return (Optional<?>) call(watch(), method);
+    }
+
+    /** The watch is not started, so it checks only on command. Its package differs between the releases. */
+    private Object watch() {
         if (watch == null) {
-            watch = new LossWatch(service, owner, TimeSource.system(), Scheduler.threaded("loss-watch"));
+            try {
+                watch = watchClass()
+                        .getConstructor(SyncService.class, String.class, TimeSource.class, Scheduler.class)
+                        .newInstance(service, owner, TimeSource.system(), Scheduler.threaded("loss-watch"));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot create the watch", e);
+            }
         }
         return watch;
+    }
+
+    private static Class<?> watchClass() throws ClassNotFoundException {
+        try {
+            return Class.forName("io.distsync.internal.admin.LossWatch");
+        } catch (ClassNotFoundException afterRelease030) {
+            return Class.forName("io.distsync.internal.recipe.inventory.LossWatch");
+        }
+    }
+
+    private static Object call(Object target, String method, Object... arguments) {
+        Class<?>[] types = Stream.of(arguments).map(Object::getClass).toArray(Class<?>[]::new);
+        try {
+            return target.getClass().getMethod(method, types).invoke(target, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot call " + method, e);
+        }
     }
 
     @Override
