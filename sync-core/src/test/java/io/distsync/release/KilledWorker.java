@@ -66,6 +66,13 @@ record KilledWorker(
         node.appendOnce(store, "a", "poison", EventCommands.POISON);
         Version last = node.appendOnce(store, "a", "last", 1);
         node.startHandler(store);
+        // The status of the owner is ahead of its stored checkpoint.
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(node.stored("projection:" + store).values())
+                                .singleElement()
+                                .asString()
+                                .contains("\"link\":" + last.link()));
         return eventually()
                 .until(
                         () -> node.handlerProgress(store),

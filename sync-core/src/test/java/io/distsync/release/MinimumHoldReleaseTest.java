@@ -56,14 +56,14 @@ class MinimumHoldReleaseTest {
     @DisplayName("L20: after a restart, no release ends a minimum hold early, and old markers keep their grace")
     void markersKeepTheirMeaning(Release release) {
         published = processes.launch(MinimumHoldNode.class, release.classPath(), servers.arguments());
+        awaitConnections();
         assertThat(markers.begin("new", PERIOD)).isTrue();
         assertThat(beginOnPublished("old-1")).isEqualTo("true");
         assertThat(beginOnPublished("old-2")).isEqualTo("true");
 
         servers.redis().kill();
         servers.redis().start();
-        eventually().until(() -> beginOnPublished(UUID.randomUUID().toString()).equals("true"));
-        eventually().ignoreExceptions().until(() -> markers.begin("probe", Duration.ZERO));
+        awaitConnections();
         skipToEnd("old-1");
         skipToEnd("old-2");
 
@@ -88,6 +88,13 @@ class MinimumHoldReleaseTest {
     @FullBuildTest
     void markersOfLaterReleasesKeepTheirMeaning(Release release) {
         markersKeepTheirMeaning(release);
+    }
+
+    private void awaitConnections() {
+        eventually().until(() -> beginOnPublished(UUID.randomUUID().toString()).equals("true"));
+        eventually()
+                .ignoreExceptions()
+                .until(() -> markers.begin(UUID.randomUUID().toString(), Duration.ZERO));
     }
 
     /** Moves the stored end of a marker into the past. */
