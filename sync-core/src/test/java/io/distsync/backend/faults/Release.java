@@ -20,6 +20,8 @@ public record Release(String name) {
 
     private static final Release CURRENT = new Release("current");
 
+    private static final String STARTER_TYPE = "io.distsync.boot.SyncListener";
+
     /** A module whose jar belongs to a release. */
     public enum Library {
         CORE("sync-core", "io.distsync.SyncService"),
@@ -36,15 +38,7 @@ public record Release(String name) {
 
         /** Returns the jar or directory from which this process loads the module, if the class path contains it. */
         public Optional<Path> loadedFrom() {
-            try {
-                Class<?> type = Class.forName(mainType, false, Release.class.getClassLoader());
-                return Optional.of(Path.of(
-                        type.getProtectionDomain().getCodeSource().getLocation().toURI()));
-            } catch (ClassNotFoundException e) {
-                return Optional.empty();
-            } catch (URISyntaxException e) {
-                throw new IllegalStateException(module + " is not in a file", e);
-            }
+            return sourceOf(mainType);
         }
     }
 
@@ -97,16 +91,34 @@ public record Release(String name) {
                 : folder().resolve(library.module + "-" + name + ".jar");
     }
 
-    /** Returns the class path of this process with the current build replaced by this release. */
+    /**
+     * Returns the class path of this process with the current build replaced by this release. A published release runs
+     * without the current starter, whose services its core would load.
+     */
     public String classPath() {
+        List<Path> omitted =
+                equals(CURRENT) ? List.of() : sourceOf(STARTER_TYPE).stream().toList();
         Map<Path, Path> replacements = new HashMap<>();
         for (Library library : Library.values()) {
             library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));
         }
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(Path::of)
+                .filter(entry -> !omitted.contains(entry))
                 .map(entry -> replacements.getOrDefault(entry, entry).toString())
                 .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static Optional<Path> sourceOf(String typeName) {
+        try {
+            Class<?> type = Class.forName(typeName, false, Release.class.getClassLoader());
+            return Optional.of(Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI()));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(typeName + " is not in a file", e);
+        }
     }
 
     @Override
