@@ -51,7 +51,7 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
     @EnumSource(Write.class)
     @DisplayName("S13: a write fails as not applied if the store is unavailable until the deadline")
     void unavailableUntilTheDeadline(Write write) {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
+        SyncService node = ScheduledService.onTimerOf(nodes.open(builder -> builder.timeout(SHORT_TIMEOUT)));
         Topic<Counter> topic = nodes.counters();
         Version before = nodes.rival(topic, Counter.of(10));
         connection().always(Fault.unavailable());
@@ -96,7 +96,8 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
                 return system.epochMillis();
             }
         };
-        SyncService node = nodes.open(builder -> builder.timeout(timeout).time(skipping));
+        SyncService node = ScheduledService.onTimerOf(
+                nodes.open(builder -> builder.timeout(timeout).time(skipping)));
         Topic<Counter> topic = nodes.counters();
         Version token = new Version(1, 7, 0);
         connection().always(Fault.unavailable());

@@ -21,8 +21,8 @@ class CommitMetricsTest extends ScriptedStoreTestBase {
     @DisplayName("API: meters count commits, conflicts, writes that were not applied and unknown outcomes")
     void metrics() {
         CountingMetrics metrics = new CountingMetrics();
-        SyncService node = nodes.open(
-                builder -> builder.metrics(metrics).timeout(SHORT_TIMEOUT).maxConflicts(2));
+        SyncService node = ScheduledService.onTimerOf(nodes.open(
+                builder -> builder.metrics(metrics).timeout(SHORT_TIMEOUT).maxConflicts(2)));
         Topic<Counter> topic = nodes.counters();
         node.send(topic, Counter.of(1));
         eventually().untilAsserted(() -> assertThat(metrics.count("committed")).isEqualTo(1));

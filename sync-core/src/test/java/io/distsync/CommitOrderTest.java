@@ -255,18 +255,14 @@ class CommitOrderTest {
     @Test
     @DisplayName("S33: a write that queues behind a commit to an unavailable store fails as not applied")
     void bothWritesExpireUnsent() {
-        SyncService impatient = nodes.open(builder -> builder.timeout(Duration.ofMillis(300)));
+        SyncService impatient =
+                ScheduledService.onTimerOf(nodes.open(builder -> builder.timeout(Duration.ofMillis(300))));
         ScriptedBackend unavailable = connections.get(connections.size() - 1);
         impatient.send(topic, Counter.of(15));
-        Held first = new Held(Fault.unavailable());
-        Held second = new Held(Fault.unavailable());
         unavailable.always(Fault.unavailable());
-        unavailable.next(first, second);
         CompletableFuture<Versioned<Counter>> one = impatient.optimisticUpdateAsync(topic, state -> state.plus(1));
         CompletableFuture<Versioned<Counter>> other = impatient.sendAsync(topic, Counter.of(1_000));
 
-        second.release();
-        first.release();
         assertThat(failureOf(() -> one)).isInstanceOf(NotAppliedException.class);
         assertThat(failureOf(() -> other)).isInstanceOf(NotAppliedException.class);
         unavailable.always(Fault.pass());

@@ -11,9 +11,12 @@ import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
-/** Creates services whose threads and timers belong to a simulation. Their blocking calls never return. */
+/** Creates services whose tasks run where a test wants them. */
 public final class ScheduledService {
 
     private static final Codec CODEC = Codec.json();
@@ -21,7 +24,10 @@ public final class ScheduledService {
 
     private ScheduledService() {}
 
-    /** Returns a service that needs no closing. Its settings may lie below the limits of the public builder. */
+    /**
+     * Returns a service whose threads and timers belong to a simulation. It needs no closing, and its blocking calls never
+     * return. Its settings may lie below the limits of the public builder.
+     */
     public static SyncService create(
             SyncBackend backend,
             TimeSource time,
@@ -41,6 +47,34 @@ public final class ScheduledService {
                 new LogLimiter(),
                 AdaptiveYield.NEVER,
                 new HeldTopics());
+        return new SyncService(context, CODEC, false);
+    }
+
+    /**
+     * Returns a service like the given one that runs its retries on the timer's thread. No deadline can then pass during an
+     * attempt that fails at once, which would make its outcome unknown. Closing the given service stops that thread.
+     */
+    static SyncService onTimerOf(SyncService service) {
+        ServiceContext given = ((DefaultSyncMap<?>) service.map(Topic.of("unused", String.class))).context();
+        ThreadPoolExecutor onTimer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+            @Override
+            public void execute(Runnable task) {
+                given.timer().schedule(task, Duration.ZERO);
+            }
+        };
+        ServiceContext context = new ServiceContext(
+                given.backend(),
+                given.limits(),
+                given.formats(),
+                given.metrics(),
+                given.tracing(),
+                given.time(),
+                given.settings(),
+                given.timer(),
+                new Dispatcher(onTimer, given.timer()),
+                given.logLimiter(),
+                given.yielding(),
+                given.heldTopics());
         return new SyncService(context, CODEC, false);
     }
 }
