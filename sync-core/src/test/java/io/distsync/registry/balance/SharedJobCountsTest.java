@@ -111,6 +111,9 @@ class SharedJobCountsTest {
         Node c = new Node(nodes);
         Job crashed = c.counts.begin(IDLE);
         eventually().until(() -> b.counts.of(IDLE).getAsInt() == 1);
+        assertThat(c.counts.of(IDLE).getAsInt()).isEqualTo(1);
+        c.service().close(); // A node that still reaches the store would write its share again.
+        assertThat(b.counts.of(IDLE).getAsInt()).isEqualTo(1);
         nodes.advance(LEASE);
         eventually().until(() -> b.counts.of(IDLE).getAsInt() == 0);
         crashed.close();
