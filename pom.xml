@@ -697,7 +697,7 @@
       <id>spring-boot-4.0</id>
       <properties>
         <spring-boot.version>4.0.8</spring-boot.version>
-        <spring-integration.version>7.0.6</spring-integration.version>
+        <spring-integration.version>7.0.7</spring-integration.version>
       </properties>
     </profile>
     <profile>
