@@ -8,6 +8,7 @@ import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +27,9 @@ import org.springframework.util.FileSystemUtils;
 final class RaftStore implements Store {
 
     private static final int PROCESSES = 2;
+
+    /** The time in which a new leader has contacted all followers. */
+    private static final Duration FIRST_HEARTBEATS = Duration.ofSeconds(2);
 
     private final Fixture fixture = new Fixture();
     private final List<FaultProxy> proxies = new ArrayList<>();
@@ -89,6 +93,18 @@ final class RaftStore implements Store {
                 () -> disruptions.await(
                         "a member takes a snapshot",
                         () -> succeeds(first().takeSnapshot(voters.get(0).name(), term()))));
+    }
+
+    /**
+     * Lets each voter lead once. A voter opens two further connections to each peer when it first leads, and keeps them.
+     * Five idle voters thus have between 28 and 60 connections, depending on who has led since the last cut.
+     */
+    @Override
+    public void prepareIdleSample(Disruptions disruptions) {
+        for (RaftVoter voter : voters) {
+            moveLeader(disruptions, voter);
+            RunContext.pause(FIRST_HEARTBEATS);
+        }
     }
 
     private void moveLeader(Disruptions disruptions, RaftVoter voter) {

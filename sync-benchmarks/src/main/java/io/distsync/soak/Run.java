@@ -121,6 +121,9 @@ final class Run {
                     .forEach(kind -> violations.report("The run has no " + kind));
         }
         procedures.trimAllEvents();
+        if (plan.judgesLevels()) {
+            context.store().prepareIdleSample(disruptions);
+        }
         if (!violations.await(plan.settling().toMillis())) {
             samples.add(sampler.whileIdle());
         }

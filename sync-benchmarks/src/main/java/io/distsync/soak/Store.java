@@ -40,6 +40,9 @@ interface Store extends AutoCloseable {
     /** Adds the faults and the planned operations of this mode. */
     void addTo(Disruptions disruptions);
 
+    /** Brings the store into the same state before each idle sample, so that the samples are comparable. */
+    default void prepareIdleSample(Disruptions disruptions) {}
+
     /** Measures the resources that the servers use. */
     Map<Resource, Long> measure();
 
