@@ -53,6 +53,7 @@ public final class SessionManager implements Heartbeat.Listener {
     private final TimeSource time;
     private final Listener listener;
     private final Runnable refreshTopology;
+    private final PendingRequests requests = new PendingRequests();
 
     private volatile @Nullable Session session;
 
@@ -123,16 +124,24 @@ public final class SessionManager implements Heartbeat.Listener {
     <R> CompletionStage<R> withSession(Function<Session, CompletionStage<R>> action) {
         Session current = session;
         if (current != null) {
-            return current.commandConnection().isOpen()
-                    ? Failures.capture(() -> action.apply(current))
-                    : CompletableFuture.failedFuture(unavailable());
+            return send(current, action);
         }
         CompletableFuture<Session> pending = attempt;
         NotAppliedException reason = closed;
         if (reason != null) {
             return CompletableFuture.failedFuture(reason);
         }
-        return pending == null ? CompletableFuture.failedFuture(unavailable()) : pending.thenCompose(action);
+        return pending == null
+                ? CompletableFuture.failedFuture(unavailable())
+                : pending.thenCompose(opened -> send(opened, action));
+    }
+
+    private <R> CompletionStage<R> send(Session target, Function<Session, CompletionStage<R>> action) {
+        return requests.start(
+                target,
+                () -> target.commandConnection().isOpen()
+                        ? action.apply(target)
+                        : CompletableFuture.failedFuture(unavailable()));
     }
 
     /** Runs the task on the scheduler thread, unless the connections of the session were dropped by then. */
@@ -163,9 +172,13 @@ public final class SessionManager implements Heartbeat.Listener {
     }
 
     /** Closes the connections of a handshake. The result does not wait for connections that are still being opened. */
-    private static CompletableFuture<Void> abort(CompletableFuture<Session> handshake) {
+    private CompletableFuture<Void> abort(CompletableFuture<Session> handshake) {
         handshake.completeExceptionally(Failures.backendClosed());
-        return handshake.thenCompose(Session::close).exceptionally(neverOpened -> null);
+        return handshake.thenCompose(this::disconnect).exceptionally(neverOpened -> null);
+    }
+
+    private CompletableFuture<Void> disconnect(Session ended) {
+        return ended.close().whenComplete((done, failure) -> requests.failStranded());
     }
 
     // --- connecting -------------------------------------------------------------------------------------------------
@@ -364,7 +377,7 @@ public final class SessionManager implements Heartbeat.Listener {
         attempt = new CompletableFuture<>();
         session = null;
         handshake = null;
-        var unused = failed.close();
+        var unused = disconnect(failed);
         listener.disconnected();
         reconnectLater();
     }

@@ -1,25 +1,32 @@
 package io.distsync.backend.redis.internal.connection;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.redis.RedisTestCase;
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Sharding;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisURI;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests calls that precede the start. {@link ClusterTopology} routes calls to a new server just before it starts the server.
+ * Tests calls that precede the start or outlast their session. {@link ClusterTopology} routes calls to a new server just before
+ * it starts the server.
  */
 @ServerTest
 class SessionManagerTest extends RedisTestCase {
@@ -62,6 +69,48 @@ class SessionManagerTest extends RedisTestCase {
         var unused = sessions.close();
 
         assertThat(reply).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
+    }
+
+    @ParameterizedTest(name = "connected before the call: {0}")
+    @ValueSource(booleans = {true, false})
+    void strandedCallHasAnUnknownOutcomeWhenItsSessionIsDropped(boolean connected) {
+        if (connected) {
+            connect();
+        }
+        CompletionStage<String> reply = strandedCall();
+        if (!connected) {
+            connect();
+        }
+
+        sessions.dropSoon(requireNonNull(sessions.current()), new IOException("reset"));
+
+        assertOutcomeUnknown(reply);
+    }
+
+    @Test
+    void strandedCallHasAnUnknownOutcomeOnClose() {
+        connect();
+        CompletionStage<String> reply = strandedCall();
+
+        var unused = sessions.close();
+
+        assertOutcomeUnknown(reply);
+    }
+
+    private void connect() {
+        sessions.start();
+        assertThat(ping()).succeedsWithin(BOUND);
+    }
+
+    /** Stands for a command that the driver has accepted during its close, and never completes. */
+    private CompletionStage<String> strandedCall() {
+        return sessions.withSession(session -> new CompletableFuture<>());
+    }
+
+    private static void assertOutcomeUnknown(CompletionStage<String> reply) {
+        assertThat(reply.handle((value, failure) -> Failures.ofCommit("topic", failure)))
+                .succeedsWithin(BOUND)
+                .isInstanceOf(OutcomeUnknownException.class);
     }
 
     private CompletionStage<String> ping() {
