@@ -144,8 +144,8 @@ public final class Browser implements AutoCloseable {
         return driver.findElements(By.cssSelector(selector));
     }
 
-    public Object script(String script) {
-        Object result = driver.executeScript(script);
+    public Object script(String script, Object... arguments) {
+        Object result = driver.executeScript(script, arguments);
         return result == null ? "" : result;
     }
 

@@ -32,10 +32,16 @@ class RepliesTest extends AbstractPanelTest {
             button.click();
 
             browser.await(driver -> !List.of("", before).contains(reply.getText()));
-            assertThat(reply.getRect().y - actions.getRect().y - actions.getRect().height)
+            assertThat(gapBetween(actions, reply))
                     .as("the gap below '%s'", button.getText())
                     .isBetween(0, MAX_GAP_PIXELS);
         }
         assertThat(browser.consoleWarnings()).allMatch(warning -> warning.contains("status of 409"));
+    }
+
+    /** Measures both elements in one script, because a live panel above them can move them at any time. */
+    private int gapBetween(WebElement upper, WebElement lower) {
+        String script = "return arguments[1].getBoundingClientRect().top - arguments[0].getBoundingClientRect().bottom";
+        return ((Number) browser.script(script, upper, lower)).intValue();
     }
 }
