@@ -43,6 +43,8 @@ record Jvm(Process process, Path log) implements AutoCloseable {
     static String classPathOf(String release) {
         Path releases = Repository.root().resolve("sync-core/src/test/resources/releases");
         List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator, -1)));
+        // The released core would load the services of the current starter.
+        entries.removeIf(entry -> entry.contains("sync-spring-boot-starter"));
         for (String module : List.of("sync-core", "sync-raft", "sync-jdbc")) {
             Path jar = releases.resolve(module + "-" + release + ".jar");
             if (Files.exists(jar)) {
