@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  * The requests that wait for a reply, so that none outlasts its session. If a connection closes while Lettuce accepts a command,
  * Lettuce can buffer that command and never complete it. Such a commit would block all later writes to its topic. Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // each request has its own future
 final class PendingRequests {
 
     private final Map<CompletableFuture<?>, Session> requests = new ConcurrentHashMap<>();
