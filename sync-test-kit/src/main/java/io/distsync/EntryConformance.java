@@ -233,7 +233,11 @@ abstract class EntryConformance {
                         () -> assertThat(Nodes.listeners(node).get(0).lag()).isGreaterThan(256));
         // A write that has not reached the node's view yet would follow the snapshot as a further change.
         List<Counter> inView = new CopyOnWriteArrayList<>();
-        map.follow(Scope.entries(), Version.ABSENT, changes -> changes.forEach(change -> inView.add(change.versioned().value())));
+        map.follow(
+                Scope.entries(),
+                Version.ABSENT,
+                changes ->
+                        changes.forEach(change -> inView.add(change.versioned().value())));
         eventually().until(() -> inView.contains(Counter.of(299)));
         gate.open();
 
