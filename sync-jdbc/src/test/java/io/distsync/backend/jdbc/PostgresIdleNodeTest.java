@@ -27,6 +27,9 @@ class PostgresIdleNodeTest {
     private static final Pattern STATEMENT = Pattern.compile("LOG: {2}(statement|execute [^:]*): ");
     private static final int STATEMENTS = 36;
 
+    /** The pool counts as busy for up to five seconds after the setup, and the node sends up to five statements in each. */
+    private static final int STATEMENTS_UNTIL_IDLE = 30;
+
     record Noted() {}
 
     /** A slow machine can only lower the rate. */
@@ -57,7 +60,7 @@ class PostgresIdleNodeTest {
             received.join();
             eventually()
                     .until(() -> "notifications".equals(backend.info().details().get("feed")));
-            awaitStatements(server, 10); // lets the work that the setup has caused end
+            awaitStatements(server, STATEMENTS_UNTIL_IDLE);
 
             long start = System.nanoTime();
             long counted = awaitStatements(server, STATEMENTS);
