@@ -77,6 +77,7 @@ public final class RedisSentinels implements AutoCloseable {
     public void failOver() {
         RedisServer before = master();
         RedisServer after = before == first ? second : first;
+        awaitReplicaSeenByAll();
         String mark = UUID.randomUUID().toString();
         before.call("SET", "test:mark", mark);
         after.await(mark, "GET", "test:mark");
@@ -85,6 +86,16 @@ public final class RedisSentinels implements AutoCloseable {
         before.await("master_link_status:up", "INFO", "replication");
         for (RedisServer sentinel : sentinels) {
             sentinel.await("slaves=1,sentinels=" + SENTINELS, "INFO", "sentinel");
+        }
+    }
+
+    /**
+     * A sentinel asks for the roles only every ten seconds. If it misses that the former master became a replica, it can
+     * take the next promotion for the old role and undo it. Both servers are then replicas.
+     */
+    private void awaitReplicaSeenByAll() {
+        for (RedisServer sentinel : sentinels) {
+            sentinel.await("master-link-status, ok", "SENTINEL", "REPLICAS", MASTER);
         }
     }
 
