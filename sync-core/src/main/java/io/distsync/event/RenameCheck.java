@@ -41,7 +41,7 @@ final class RenameCheck implements Subscription {
     private final Predicate<String> isDefined;
     private final Set<String> reported = new HashSet<>();
     private Scheduler.Cancellable timer = () -> {};
-    private boolean closed;
+    private volatile boolean closed;
 
     /** @param isDefined tests whether this node defines the handler with a given key */
     RenameCheck(ProjectionDefinition<?> definition, SyncMap<ProjectionRecord> records, Predicate<String> isDefined) {
@@ -87,6 +87,9 @@ final class RenameCheck implements Subscription {
                         Objects.requireNonNull(created.start()).position());
                 Version checkpoint = other.value().report().active().position();
                 if (!checkpoint.equals(start) && ProjectionInventory.ownerOf(elections, store, other.key()) == null) {
+                    if (closed) {
+                        return false; // the handlers of a stopping node look abandoned, including this one
+                    }
                     String subject = other.key() + "@" + store;
                     ended.remove(subject);
                     reported.add(subject);

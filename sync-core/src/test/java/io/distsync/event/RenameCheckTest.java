@@ -43,12 +43,16 @@ class RenameCheckTest {
         service.close();
     }
 
+    private RenameCheck newCheck() {
+        Projection unrelated = store.projection("sum", MemoryReadModel.of(() -> 0L, (sum, event) -> sum));
+        return new RenameCheck(unrelated.definition(), records, defined::contains);
+    }
+
     /** Defines the new handler. Each call of the result performs a check, and returns the disagreements. */
     private Supplier<List<String>> create(EventHandlerOptions options) {
         store.blockingHandler("letters", options, (event, token) -> {});
         ProjectionRecord created = records.get(CREATED).orElseThrow().value();
-        Projection unrelated = store.projection("sum", MemoryReadModel.of(() -> 0L, (sum, event) -> sum));
-        RenameCheck check = new RenameCheck(unrelated.definition(), records, defined::contains);
+        RenameCheck check = newCheck();
         return () -> {
             check.check(created, elections.inventory());
             return Disagreements.of(service.backend()).messages();
@@ -65,6 +69,18 @@ class RenameCheckTest {
 
         store.removeHandler("mail");
         assertThat(check.get()).isEmpty();
+    }
+
+    @Test
+    void aHandlerThatClosesDuringItsCheckDoesNotReportItself() {
+        ProjectionRecord created = records.get(FORMER).orElseThrow().value();
+        RenameCheck check = newCheck();
+
+        check.close();
+        former.close();
+        check.check(created, elections.inventory());
+
+        assertThat(Disagreements.of(service.backend()).messages()).isEmpty();
     }
 
     @Test
