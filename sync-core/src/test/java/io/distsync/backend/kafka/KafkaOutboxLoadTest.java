@@ -93,9 +93,10 @@ class KafkaOutboxLoadTest {
     @DisplayName("F51: during an outage, the outbox leaves memory to the updates, warns first, and counts each loss")
     void outageDoesNotFillRedis() {
         load.store.redis().call("CONFIG", "SET", "maxmemory", "50mb");
-        SyncService node = load.addNode();
-        SyncMap<String> map = load.map(0, TOPICS.get(0));
         load.store.kafka().stop();
+        // A producer that knows the topic would buffer some commits, and deliver them although they count as lost.
+        SyncService node = load.startNode(identity(), identity());
+        SyncMap<String> map = load.map(0, TOPICS.get(0));
         eventually().until(() -> broadcast(node).unreachableSince() != null);
 
         IntStream.range(0, 2_000).forEach(i -> map.put("key", TEN_KB + i));

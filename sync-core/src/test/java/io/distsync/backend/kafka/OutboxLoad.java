@@ -50,12 +50,19 @@ final class OutboxLoad implements AutoCloseable {
     }
 
     SyncService addNode(UnaryOperator<RedisSyncBackend.Builder> redis, UnaryOperator<KafkaSyncBackend.Builder> kafka) {
+        SyncService node = startNode(redis, kafka);
+        eventually().until(((KafkaSyncBackend) node.backend()).broadcaster()::isAble);
+        return node;
+    }
+
+    /** Adds a node without waiting for Kafka. */
+    SyncService startNode(
+            UnaryOperator<RedisSyncBackend.Builder> redis, UnaryOperator<KafkaSyncBackend.Builder> kafka) {
         RedisURI address = RedisURI.create("127.0.0.1", store.redis().port());
         KafkaSyncBackend backend = kafka.apply(store.on(redis.apply(RedisSyncBackend.builder(store.driver(), address))))
                 .build();
         SyncService node = SyncService.builder(backend).timeout(BOUND).build();
         nodes.add(node);
-        eventually().until(backend.broadcaster()::isAble);
         return node;
     }
 
