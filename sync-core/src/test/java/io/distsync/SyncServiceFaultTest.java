@@ -9,6 +9,7 @@ import io.distsync.ScriptedBackend.Delayed;
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
 import io.distsync.backend.Change;
+import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.error.NotAppliedException;
@@ -333,8 +334,9 @@ class SyncServiceFaultTest extends ScriptedStoreTestBase {
                 }
             }
         });
+        PayloadFormat<Counter> format = Codec.json().format(Counter.class);
         long stored = Nodes.join(nodes.rawRead(topic)).entries().stream()
-                .map(entry -> entry.payload().value(Codec.json().<Counter>format(Counter.class)))
+                .map(entry -> entry.payload().value(format))
                 .mapToLong(Counter::value)
                 .sum();
         assertThat(stored)

@@ -16,6 +16,7 @@ import io.distsync.backend.History;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
+import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
@@ -24,6 +25,7 @@ import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -55,6 +58,7 @@ public final class Nodes implements AutoCloseable {
 
     private static final int PAGE = 1_000;
     private static final Codec CODEC = Codec.json();
+    private static final Map<Type, PayloadFormat<Object>> FORMATS = new ConcurrentHashMap<>();
 
     private final ServiceFixture fixture;
     private final UnaryOperator<SyncBackend> decorator;
@@ -232,7 +236,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     private static <T> Payload payload(Topic<T> topic, T value) {
-        return Payload.of(value, CODEC.format(topic.type()));
+        return Payload.of(value, FORMATS.computeIfAbsent(topic.type(), CODEC::format));
     }
 
     /** Reads the head of the topic from the store. */

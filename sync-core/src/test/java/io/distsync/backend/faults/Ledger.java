@@ -1,5 +1,7 @@
 package io.distsync.backend.faults;
 
+import io.distsync.backend.PayloadFormat;
+import io.distsync.codec.Codec;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,6 +15,8 @@ import java.util.TreeMap;
 record Ledger(String writeId, Map<String, Long> counts) {
 
     static final Ledger EMPTY = new Ledger("", Map.of());
+
+    static final PayloadFormat<Ledger> FORMAT = Codec.json().format(Ledger.class);
 
     Ledger {
         counts = Map.copyOf(counts);

@@ -7,7 +7,6 @@ import io.distsync.backend.faults.GuaranteeChecker.Guarantee;
 import io.distsync.backend.faults.LedgerModel.Input;
 import io.distsync.backend.faults.LedgerModel.Output;
 import io.distsync.backend.faults.LedgerModel.Stored;
-import io.distsync.codec.Codec;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.history.LinearizabilityChecker;
 import io.distsync.testsupport.history.Operation;
@@ -185,9 +184,7 @@ final class LedgerChecker {
         return changes(store, topic).stream()
                 .map(change -> new LoggedChange(
                         change.version(),
-                        change.payload() == null
-                                ? null
-                                : change.payload().value(Codec.json().format(Ledger.class))))
+                        change.payload() == null ? null : change.payload().value(Ledger.FORMAT)))
                 .toList();
     }
 }

@@ -9,7 +9,6 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
-import io.distsync.codec.Codec;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +53,7 @@ final class StoreReader {
     }
 
     static Versioned<Ledger> versioned(Entry entry) {
-        return new Versioned<>(entry.payload().value(Codec.json().format(Ledger.class)), entry.version(), true);
+        return new Versioned<>(entry.payload().value(Ledger.FORMAT), entry.version(), true);
     }
 
     static <T> T get(CompletionStage<T> stage) {
