@@ -1,71 +1,56 @@
 package io.distsync;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FLUSH_CACHES;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_LOG;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SERIALIZES;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 
 import io.distsync.backend.BackendFixture;
-import io.distsync.backend.Capability;
-import io.distsync.backend.SyncBackend;
-import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.testkit.SyncTestKit;
-import io.distsync.time.VirtualTime;
-import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
+import io.distsync.testsupport.prerequisite.Lacks;
+import io.distsync.testsupport.tier.WithoutSuites;
 
-/** Runs the test kit on the local backend. */
+/** Runs the test kit on the local backend, beside {@link LocalLeasesConformanceTest} in another JVM. */
+@WithoutSuites({
+    SyncTestKit.Locks.class,
+    SyncTestKit.Semaphores.class,
+    SyncTestKit.Elections.class,
+    SyncTestKit.Registry.class
+})
+@Lacks({
+    WALL_CLOCK,
+    CONNECTION,
+    SILENCE,
+    LOST_REPLY,
+    REFUSAL,
+    RESTART,
+    REWIND,
+    LOSE_STATE,
+    LOSE_LOG,
+    LOSE_TOPIC,
+    FLUSH_CACHES,
+    FOREIGN_DATA,
+    UNKNOWN_LAYOUT,
+    FEED_DELAY,
+    SERIALIZES,
+    SHARED_CACHE_LEVEL
+})
 class LocalConformanceTest extends SyncTestKit {
 
     @Override
     protected BackendFixture backendFixture() {
         return new LocalBackendFixture();
-    }
-
-    /** An in-memory store with virtual time. All clients are the same object, as for services that share a backend. */
-    private static final class LocalBackendFixture implements BackendFixture {
-
-        private static final String NO_CONNECTION = "callers reach a local store by method calls";
-        private static final String NO_STORE_APART = "a local store lives and dies with its process as a whole";
-
-        private final VirtualTime time = new VirtualTime();
-        private final LocalSyncBackend backend =
-                LocalSyncBackend.builder().time(time).scheduler(time).build();
-
-        @Override
-        public SyncBackend open() {
-            return backend;
-        }
-
-        @Override
-        public void advance(Duration step) {
-            time.advance(step);
-        }
-
-        @Override
-        public Map<Capability, String> lacking() {
-            Map<Capability, String> lacking = new EnumMap<>(Capability.class);
-            lacking.put(Capability.CONNECTION, NO_CONNECTION);
-            lacking.put(Capability.SILENCE, NO_CONNECTION);
-            lacking.put(Capability.LOST_REPLY, NO_CONNECTION);
-            lacking.put(Capability.REFUSAL, NO_CONNECTION);
-            lacking.put(Capability.RESTART, NO_STORE_APART);
-            lacking.put(Capability.REWIND, NO_STORE_APART);
-            lacking.put(Capability.LOSE_STATE, NO_STORE_APART);
-            lacking.put(Capability.LOSE_LOG, NO_STORE_APART);
-            lacking.put(Capability.LOSE_TOPIC, NO_STORE_APART);
-            lacking.put(Capability.FLUSH_CACHES, "a local store has no caches");
-            lacking.put(Capability.FOREIGN_DATA, NO_STORE_APART);
-            lacking.put(Capability.UNKNOWN_LAYOUT, "a local store serialises nothing");
-            lacking.put(Capability.WALL_CLOCK, "the store's time source cannot jump by its contract");
-            return lacking;
-        }
-
-        @Override
-        public void close() {
-            backend.close();
-            time.advance(sweep().multipliedBy(2));
-            assertThat(time.pendingTasks())
-                    .as("tasks scheduled by the closed backend")
-                    .isZero();
-        }
     }
 }

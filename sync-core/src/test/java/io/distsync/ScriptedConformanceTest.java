@@ -1,5 +1,9 @@
 package io.distsync;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.DEFAULT_PAYLOAD_LIMIT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.BackendFixture;
@@ -7,6 +11,7 @@ import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.SyncConfig;
 import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.testsupport.tier.WithoutSuites;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Jobs.class
 })
 @SlowTest
+@Lacks({ADMIN, TURNS, SHARED_CACHE_LEVEL, DEFAULT_PAYLOAD_LIMIT})
 class ScriptedConformanceTest extends SyncTestKit {
 
     @Override

@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +11,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -80,8 +82,8 @@ abstract class BurstConformance {
 
     @Test
     @DisplayName("F34: entries that expire together reach a slow listener as expiries")
+    @Needs(STORE_TIME)
     void entriesThatExpireTogetherArriveAsExpiries() {
-        nodes().require(ServiceFixture.Capability.STORE_TIME);
         SyncService node = nodes().open();
         SyncMap<Counter> map = node.map(nodes().counters());
         LeaseOptions hour = LeaseOptions.ttl(Duration.ofHours(1));

@@ -2,16 +2,17 @@ package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.failureOf;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Change;
 import io.distsync.backend.Selection;
 import io.distsync.error.ConflictException;
 import io.distsync.error.StaleTokenException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -27,8 +28,8 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S6: a function that outlasts the lease of its entry does not revive the expired entry")
+    @Needs(STORE_TIME)
     void slowFunctionDoesNotReviveAnExpiredEntry() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
@@ -129,8 +130,8 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S9: expecting Version.ABSENT succeeds on an expired state, even before the sweep")
+    @Needs(STORE_TIME)
     void expectingAbsentMatchesAnExpiredState() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.map(topic).put("", Counter.of(1), LeaseOptions.ttl(Duration.ofSeconds(1)));
@@ -158,8 +159,8 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S10: an update keeps, replaces or removes the lease according to its lease options")
+    @Needs(STORE_TIME)
     void leaseOfAnUpdateIsExplicit() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
@@ -187,8 +188,8 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S10: optimisticUpdate keeps the lease of the state and its remaining time")
+    @Needs(STORE_TIME)
     void optimisticUpdateKeepsTheLease() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.map(topic).put("", Counter.of(1), LeaseOptions.ttl(Duration.ofSeconds(10)));
@@ -201,8 +202,8 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S11: an expiry is one change with its own revision, even without reads")
+    @Needs(STORE_TIME)
     void expiryIsOneChange() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {

@@ -1,12 +1,14 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.distsync.backend.Selection;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,8 +125,8 @@ abstract class ComputeConformance {
 
     @Test
     @DisplayName("S41: updateIfPresent extends a live entry, and does not revive an expired one")
+    @Needs(STORE_TIME)
     void updateIfPresentDoesNotRevive() {
-        nodes().require(ServiceFixture.Capability.STORE_TIME);
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         LeaseOptions sliding = LeaseOptions.ttl(Duration.ofSeconds(100));
         map.put("touched", ONE, sliding);

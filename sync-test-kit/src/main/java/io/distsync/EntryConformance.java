@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -12,6 +13,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -48,8 +50,8 @@ abstract class EntryConformance {
 
     @Test
     @DisplayName("S10: ttl starts again with each update, and ttlOnCreate only with a new entry")
+    @Needs(STORE_TIME)
     void timeToLiveOnCreateIsNotExtended() {
-        nodes().require(ServiceFixture.Capability.STORE_TIME);
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         LeaseOptions sliding = LeaseOptions.ttl(Duration.ofSeconds(100));
         LeaseOptions fixed = LeaseOptions.ttlOnCreate(Duration.ofSeconds(100));

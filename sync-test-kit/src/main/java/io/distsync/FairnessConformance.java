@@ -1,9 +1,11 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that contending nodes take turns. */
+@Needs(TURNS)
 abstract class FairnessConformance {
 
     private static final Version TOKEN = new Version(1, 1, 0);
@@ -127,8 +130,8 @@ abstract class FairnessConformance {
     @Test
     @DisplayName(
             "S39: the others proceed after a second if a node pauses in its turn, and its late commit overwrites nothing")
+    @Needs(STORE_TIME)
     void pausedHolder() {
-        nodes().require(Capability.STORE_TIME);
         Topic<Counter> topic = nodes().counters();
         SyncService paused = nodes().open();
         SyncService other = nodes().open();

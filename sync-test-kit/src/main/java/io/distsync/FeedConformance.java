@@ -4,13 +4,15 @@ import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.awaitStale;
 import static io.distsync.Nodes.listeners;
 import static io.distsync.Recorder.assertConsecutive;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -67,8 +69,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F2: after a reconnect, the missed changes arrive in order")
+    @Needs(CONNECTION)
     void missedChangesArriveAfterReconnect() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         nodes().rival(topic, Counter.of(1));
@@ -91,8 +93,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F3: a listener receives one reset if the log was trimmed during a disconnect, then later changes")
+    @Needs(CONNECTION)
     void trimDuringDisconnectCausesOneReset() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
         Version first = nodes().rival(topic, Counter.of(1));
@@ -198,8 +200,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F12: a reset to an undecodable state also keeps the last good value")
+    @Needs(CONNECTION)
     void undecodableResetKeepsTheLastGoodValue() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
         Version first = nodes().rival(topic, Counter.of(1));
@@ -234,8 +236,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F14: a commit after a long idle period is delivered")
+    @Needs(STORE_TIME)
     void commitAfterALongIdlePeriodArrives() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -273,8 +275,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F17: the status is stale during an outage, reports its start time and becomes current afterwards")
+    @Needs(CONNECTION)
     void statusReflectsTheConnection() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         nodes().rival(topic, Counter.of(1));
@@ -348,8 +350,8 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F17: a handle opened during an outage is not current and holds the initial value")
+    @Needs(CONNECTION)
     void handleOpenedDuringOutageIsNotCurrent() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         nodes().rival(topic, Counter.of(5));

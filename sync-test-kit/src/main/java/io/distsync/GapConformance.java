@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +12,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.error.SkippedChangesException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Queue;
@@ -130,8 +132,8 @@ abstract class GapConformance {
 
     @Test
     @DisplayName("F35: the listener of an entry can tell a removal from a removal that it has missed")
+    @Needs(CONNECTION)
     void listenerOfAnEntryCanTellAnInferredRemoval() {
-        nodes().require(ServiceFixture.Capability.CONNECTION);
         SyncService node = nodes().open();
         SyncMap<Counter> writer = nodes().open().map(withShortLog());
         writer.put("key", ONE);
@@ -154,8 +156,8 @@ abstract class GapConformance {
 
     @Test
     @DisplayName("F31: a listener that could not wait for its first load is reset")
+    @Needs(CONNECTION)
     void listenerThatCouldNotWaitIsReset() {
-        nodes().require(ServiceFixture.Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.fetchLatest(topic);

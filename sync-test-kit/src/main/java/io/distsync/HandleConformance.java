@@ -3,12 +3,14 @@ package io.distsync;
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.join;
 import static io.distsync.Nodes.withoutWaitingForTheLoad;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Subscription;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,8 +124,8 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: a node reads its own writes even while the feed lags behind")
+    @Needs(FEED_DELAY)
     void readsItsOwnWritesWhileTheFeedLags() {
-        nodes().require(Capability.FEED_DELAY);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -274,8 +276,8 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: cancelling syncAsync closes the handle")
+    @Needs(CONNECTION)
     void cancellingSyncAsyncClosesTheHandle() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         nodes().cut(node);

@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SERIALIZES;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.internal.service.RawFormat;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -118,8 +120,8 @@ abstract class IsolationConformance {
 
     @Test
     @DisplayName("S36: a change in place that the record's constructor would reject is not written")
+    @Needs(SERIALIZES)
     void changeThatCannotBeReadBackIsRefused() {
-        nodes().require(ServiceFixture.Capability.SERIALIZES);
         Topic<Pair> topic = Topic.of(nodes().newName(), Pair.class);
         SyncService node = nodes().open();
         node.send(topic, new Pair(new ArrayList<>(List.of("a", "b"))));

@@ -3,11 +3,11 @@ package io.distsync;
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -16,6 +16,7 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.SyncException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -260,8 +261,8 @@ abstract class LifecycleConformance {
 
     @Test
     @DisplayName("API: operations fail with a SyncException by their deadline in an outage, and succeed afterwards")
+    @Needs(CONNECTION)
     void operationsFailDuringOutageAndRecover() {
-        nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open(builder -> builder.timeout(Duration.ofMillis(500)));
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));

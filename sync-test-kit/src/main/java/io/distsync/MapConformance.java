@@ -1,16 +1,17 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
 import io.distsync.error.AbsentStateException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -362,8 +363,8 @@ abstract class MapConformance {
 
     @Test
     @DisplayName("API: a lease expires unless keepAlive renews it, and keepAlive returns the lost leases")
+    @Needs(STORE_TIME)
     void leaseExpiresUnlessRenewed() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);

@@ -1,13 +1,15 @@
 package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Subscription;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +25,8 @@ abstract class MapReplicaConformance {
 
     @Test
     @DisplayName("F8: a blocked listener does not delay the renewal of leases")
+    @Needs(STORE_TIME)
     void blockedListenerDoesNotDelayRenewals() {
-        nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -148,8 +150,8 @@ abstract class MapReplicaConformance {
 
     @Test
     @DisplayName("API: a replica reflects the writes of its node even while the feed lags behind")
+    @Needs(FEED_DELAY)
     void replicaReadsItsOwnWritesWhileTheFeedLags() {
-        nodes().require(Capability.FEED_DELAY);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (SyncMap<Counter> map = node.map(topic);

@@ -5,7 +5,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -23,6 +22,8 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.testsupport.prerequisite.Prerequisite;
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.lang.reflect.Type;
@@ -33,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -81,14 +83,6 @@ public final class Nodes implements AutoCloseable {
         this.store = fixture.connect();
     }
 
-    /** Skips the test, with the reason, if the fixture lacks one of the capabilities. */
-    void require(Capability... needed) {
-        for (Capability capability : needed) {
-            String reason = fixture.missing().get(capability);
-            assumeTrue(reason == null, () -> "unsupported capability " + capability + ": " + reason);
-        }
-    }
-
     /** Returns the turns of the store, or skips the test if it has none. */
     Turns turns() {
         head(counters()); // A backend may have to connect first.
@@ -131,7 +125,7 @@ public final class Nodes implements AutoCloseable {
 
     /** Advances the clock of the store. */
     void advance(Duration time) {
-        require(Capability.STORE_TIME);
+        Prerequisites.assumeMet(Set.of(Prerequisite.STORE_TIME), fixture::missing);
         fixture.advance(time);
     }
 

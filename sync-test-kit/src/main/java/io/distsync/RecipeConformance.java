@@ -2,12 +2,14 @@ package io.distsync;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -39,8 +41,10 @@ public abstract class RecipeConformance {
     protected abstract ServiceFixture createFixture() throws Exception;
 
     @BeforeEach
-    void openStore() throws Exception {
-        nodes = new RecipeNodes(createFixture(), nothingLeftBehind);
+    void openStore(TestInfo test) throws Exception {
+        ServiceFixture fixture = createFixture();
+        nodes = new RecipeNodes(fixture, nothingLeftBehind);
+        Prerequisites.assumeMet(Prerequisites.neededBy(test), fixture::missing);
     }
 
     @AfterEach

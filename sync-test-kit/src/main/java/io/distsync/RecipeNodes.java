@@ -1,14 +1,14 @@
 package io.distsync;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.SlowAnswers;
 import io.distsync.backend.SyncBackend;
+import io.distsync.testsupport.prerequisite.Prerequisite;
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -115,14 +115,6 @@ public final class RecipeNodes implements AutoCloseable {
         }
     }
 
-    /** Skips the test, with the reason, if the fixture lacks one of the capabilities. */
-    public void require(Capability... needed) {
-        for (Capability capability : needed) {
-            String reason = fixture.missing().get(capability);
-            assumeTrue(reason == null, () -> "unsupported capability " + capability + ": " + reason);
-        }
-    }
-
     /** Returns a name that no other test uses. */
     public String unique(String name) {
         return run + ":" + name;
@@ -130,7 +122,7 @@ public final class RecipeNodes implements AutoCloseable {
 
     /** Advances the clock of the store. */
     public void advance(Duration time) {
-        require(Capability.STORE_TIME);
+        Prerequisites.assumeMet(Set.of(Prerequisite.STORE_TIME), fixture::missing);
         fixture.advance(time);
     }
 

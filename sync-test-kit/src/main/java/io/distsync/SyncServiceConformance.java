@@ -1,10 +1,12 @@
 package io.distsync;
 
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,8 +31,10 @@ public abstract class SyncServiceConformance {
     protected abstract ServiceFixture createFixture() throws Exception;
 
     @BeforeEach
-    void openStore() throws Exception {
-        nodes = new Nodes(createFixture(), NOTHING_LEFT_BEHIND::watch);
+    void openStore(TestInfo test) throws Exception {
+        ServiceFixture fixture = createFixture();
+        nodes = new Nodes(fixture, NOTHING_LEFT_BEHIND::watch);
+        Prerequisites.assumeMet(Prerequisites.neededBy(test), fixture::missing);
     }
 
     @AfterEach

@@ -2,17 +2,20 @@ package io.distsync;
 
 import static io.distsync.Nodes.awaitCurrent;
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PURGE;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.error.StaleTokenException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link SyncService#removeTopic}. */
+@Needs({ADMIN, PURGE})
 abstract class TopicRemovalConformance {
 
     private SyncService node;
@@ -102,8 +106,8 @@ abstract class TopicRemovalConformance {
 
     @Test
     @DisplayName("S37: a view that has missed the removed changes becomes empty")
+    @Needs(CONNECTION)
     void disconnectedViewBecomesEmpty() {
-        nodes().require(Capability.CONNECTION);
         SyncService other = nodes().open();
         node.map(topic).put("a", Counter.of(1));
         try (MapReplica<Counter> replica = other.map(topic).replica()) {

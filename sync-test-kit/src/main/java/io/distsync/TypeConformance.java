@@ -1,12 +1,13 @@
 package io.distsync;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SERIALIZES;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -27,8 +28,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: an update keeps properties that only newer versions of the type have")
+    @Needs(SERIALIZES)
     void unknownPropertiesSurvive() {
-        nodes().require(Capability.SERIALIZES);
         String name = name();
         Topic<OldSettings> before = Topic.of(name, OldSettings.class).withInitial(() -> new OldSettings(0, null));
         Topic<Settings> after = Topic.of(name, Settings.class);
@@ -55,8 +56,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: compareAndSet keeps unknown properties on a node that has not read the value")
+    @Needs(SERIALIZES)
     void compareAndSetKeepsUnknownPropertiesWithoutARead() {
-        nodes().require(Capability.SERIALIZES);
         String name = name();
         SyncService current = nodes().open();
         Topic<Settings> after = Topic.of(name, Settings.class);
@@ -74,8 +75,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: every update of a renamed property is read back")
+    @Needs(SERIALIZES)
     void updatesOfARenamedPropertyAreReadBack() {
-        nodes().require(Capability.SERIALIZES);
         String name = name();
         nodes().open().send(Topic.of(name, Settings.class), new Settings(5, "eu", null));
         Topic<Renamed> topic = Topic.of(name, Renamed.class);
@@ -90,8 +91,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: an update that would remove unknown properties from an object in a list is not applied")
+    @Needs(SERIALIZES)
     void updateThatWouldDropUnknownPropertiesFails() {
-        nodes().require(Capability.SERIALIZES);
         String name = name();
         SyncService old = nodes().open();
         SyncService current = nodes().open();
@@ -106,8 +107,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: a property that was added to a type takes its value from the initial value")
+    @Needs(SERIALIZES)
     void addedPropertyComesFromTheInitialValue() {
-        nodes().require(Capability.SERIALIZES);
         String name = name();
         nodes().open().send(Topic.of(name, OldSettings.class), new OldSettings(5, null));
         Topic<Settings> after = Topic.of(name, Settings.class).withInitial(() -> new Settings(1, "eu", null));
@@ -130,8 +131,8 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: a value that could not be read back is not written")
+    @Needs(SERIALIZES)
     void unreadableValueIsNotWritten() {
-        nodes().require(Capability.SERIALIZES);
         Topic<Job> topic = Topic.of(name(), Job.class);
         SyncService node = nodes().open();
         Versioned<Job> first = node.send(topic, new Job("1", null));

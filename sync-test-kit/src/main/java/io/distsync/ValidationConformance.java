@@ -1,12 +1,13 @@
 package io.distsync;
 
 import static io.distsync.Nodes.failureOf;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SERIALIZES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +25,8 @@ abstract class ValidationConformance {
 
     @Test
     @DisplayName("S15: an oversized payload is rejected before any I/O with an exception that names the limit")
+    @Needs(SERIALIZES)
     void oversizedPayloadIsRejected() {
-        nodes().require(Capability.SERIALIZES);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         int limit = node.status().backend().maxPayloadBytes();
@@ -48,8 +49,8 @@ abstract class ValidationConformance {
 
     @Test
     @DisplayName("S15: updates that exceed the size limit only in total all succeed")
+    @Needs(SERIALIZES)
     void combinedUpdatesStayBelowTheLimit() {
-        nodes().require(Capability.SERIALIZES);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         int limit = node.status().backend().maxPayloadBytes();

@@ -7,7 +7,6 @@ import static io.distsync.backup.DirectStore.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
@@ -19,6 +18,8 @@ import io.distsync.backend.TopicListing;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.Machine;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class BackupTest extends BackupTestBase {
 
     @Test
@@ -91,7 +93,8 @@ class BackupTest extends BackupTestBase {
         try (Stream<Path> files = Files.list(file.getParent())) {
             assertThat(files).containsExactly(file);
         }
-        assumeTrue(file.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Machine.assume(
+                file.getFileSystem().supportedFileAttributeViews().contains("posix"), "the file system is not POSIX");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
     }
@@ -115,7 +118,8 @@ class BackupTest extends BackupTestBase {
 
     @Test
     void symbolicLinkIsNeverReplaced() throws IOException {
-        assumeTrue(file.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Machine.assume(
+                file.getFileSystem().supportedFileAttributeViews().contains("posix"), "the file system is not POSIX");
         Files.createSymbolicLink(file, file.resolveSibling("missing"));
 
         assertThatThrownBy(() -> backups(source).backUp(file)).isInstanceOf(FileAlreadyExistsException.class);

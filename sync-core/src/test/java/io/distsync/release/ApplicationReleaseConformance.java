@@ -4,12 +4,11 @@ import static io.distsync.release.KilledApplication.BUSY_STREAMS;
 import static io.distsync.release.KilledApplication.COMMANDS;
 import static io.distsync.release.KilledApplication.handleCommands;
 import static io.distsync.release.ShardCommands.SHARDS;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Store;
@@ -18,6 +17,7 @@ import io.distsync.release.ConfigCommands.Revision;
 import io.distsync.release.EventCommands.Event;
 import io.distsync.release.EventCommands.Loaded;
 import io.distsync.release.ShardCommands.Owner;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +46,9 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
                 .toList();
     }
 
-    /** Returns whether the store has a shared level for caches. */
-    boolean sharesCachedValues() {
-        return true;
+    /** Returns the release if it has no versions of projections. {@link WorkerReleaseConformance} covers the others. */
+    Stream<Release> releaseWithoutVersions() {
+        return Stream.of(release).filter(each -> !each.isAtLeast("0.2.0"));
     }
 
     /** Returns both orders of the live nodes, each with a resource name of its own. */
@@ -144,8 +144,8 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
 
     @ParameterizedTest
     @MethodSource("killedNodes")
+    @Needs(SHARED_CACHE_LEVEL)
     void cachedValuesAreHits(KilledApplication killed, Node node) {
-        assumeTrue(sharesCachedValues());
         assertThat(node.cached(killed.name("loaded"))).isNotEmpty().isEqualTo(killed.cached());
     }
 
@@ -296,9 +296,9 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         awaitProjected(operator, store);
     }
 
-    @Test
-    void higherVersionReplacesGenerationOfPublishedOwnerWhichRebuildsItAfterRollback() {
-        assumeFalse(release.isAtLeast("0.2.0"), "WorkerReleaseConformance covers the releases that know versions");
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releaseWithoutVersions")
+    void higherVersionReplacesGenerationOfPublishedOwnerWhichRebuildsItAfterRollback(Release unversioned) {
         String store = "versioned";
         published.appendEvents(store, "a", 0, 2);
         published.appendOnce(store, "a", "poison", EventCommands.POISON);
@@ -424,8 +424,8 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
 
     @ParameterizedTest
     @MethodSource("directions")
+    @Needs(SHARED_CACHE_LEVEL)
     void cacheChangesReachTheMemoryOfOtherNode(Node writer, Node reader, String caches) {
-        assumeTrue(sharesCachedValues());
         Map<String, String> loaded = writer.loadCaches(caches, 1);
         awaitInMemory(reader, caches, loaded);
         assertThat(reader.loadCaches(caches, 2)).isNotEmpty().isEqualTo(loaded);

@@ -1,11 +1,13 @@
 package io.distsync.release;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.PostgresStore;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the release compatibility suite of event stores, shards, configuration and caches in PostgreSQL mode. */
 @FullBuildTest
+@Lacks(SHARED_CACHE_LEVEL)
 class PostgresApplicationReleaseTest extends ApplicationReleaseConformance {
 
     PostgresApplicationReleaseTest() {
@@ -22,11 +25,6 @@ class PostgresApplicationReleaseTest extends ApplicationReleaseConformance {
     @Override
     List<Release> releases() {
         return Release.published(Library.JDBC);
-    }
-
-    @Override
-    boolean sharesCachedValues() {
-        return false;
     }
 
     @ParameterizedTest

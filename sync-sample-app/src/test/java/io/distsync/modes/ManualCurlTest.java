@@ -1,10 +1,10 @@
 package io.distsync.modes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ class ManualCurlTest {
     @Test
     @ServerTest
     void everyCommandReachesItsEndpoint(@TempDir Path directory) throws Exception {
-        assumeTrue(Terminal.isAvailable(), "Bash, curl 7.84 and jq are installed");
+        Machine.assume(Terminal.isAvailable(), "Bash, curl 7.84 or jq is missing");
         List<String> commands = Repository.files("docs", ".md").stream()
                 .filter(page -> !page.endsWith("getting-started.md")) // Its application has no security.
                 .map(Repository::read)

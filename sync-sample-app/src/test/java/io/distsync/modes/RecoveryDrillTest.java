@@ -2,7 +2,6 @@ package io.distsync.modes;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -23,6 +22,7 @@ import io.distsync.job.SyncJobs;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.SyncShards;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ class RecoveryDrillTest {
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "JDBC"})
     void anOperatorRecoversAStateAndThenTheStore(Store.Mode mode) throws Throwable {
-        assumeTrue(Terminal.isAvailable(), "Bash, curl 7.84 and jq are installed");
+        Machine.assume(Terminal.isAvailable(), "Bash, curl 7.84 or jq is missing");
         try (Store store = new Store(mode, directory)) {
             try {
                 startNodes(

@@ -1,8 +1,8 @@
 package io.distsync.sample;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
-import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.distsync.testsupport.tier.Machine;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -230,6 +230,6 @@ public final class Browser implements AutoCloseable {
         String reason = "The live page was NOT tested: no " + String.join(", ", names)
                 + " is installed (Debian: apt-get install chromium chromium-driver).";
         log.warn(reason); // the build does not print why a test was skipped
-        return abort(reason);
+        throw Machine.lacks(reason);
     }
 }

@@ -1,11 +1,11 @@
 package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.distsync.SyncService;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.SyncListener;
+import io.distsync.testsupport.tier.Machine;
 import java.io.File;
 import java.io.StringWriter;
 import java.lang.module.Configuration;
@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -40,7 +41,7 @@ class PublishedModulesTest {
 
     @BeforeEach
     void assumeJarsExist() {
-        assumeThat(List.of(core, starter, raft)).as("jars").allMatch(Files::isRegularFile);
+        Machine.assume(Stream.of(core, starter, raft).allMatch(Files::isRegularFile), "the jars are not built");
     }
 
     @Test

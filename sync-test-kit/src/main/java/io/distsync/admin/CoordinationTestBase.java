@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,6 +17,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The nodes of a test of one kind. The operator's node uses none of the resources. */
+@Needs(ADMIN)
 abstract class CoordinationTestBase extends RecipeConformance {
 
     static final class Node extends RecipeNodes.Node {

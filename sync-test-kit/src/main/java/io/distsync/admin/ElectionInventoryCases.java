@@ -1,16 +1,17 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Mutation;
 import io.distsync.election.Candidacy;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,8 +105,8 @@ abstract class ElectionInventoryCases extends CoordinationTestBase {
 
     @Test
     @DisplayName("O18: a leader with the highest priority does not take its place back from a slower candidate")
+    @Needs(CONNECTION)
     void slowSuccessor() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         awaitTerm(join(a, 9));
@@ -152,8 +153,8 @@ abstract class ElectionInventoryCases extends CoordinationTestBase {
 
     @Test
     @DisplayName("O18: a leader that is cut off is replaced, and becomes a candidate when it returns")
+    @Needs(CONNECTION)
     void cutOffLeader() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LeaderTerm old = awaitTerm(join(a, 0));
         Candidacy next = join(operator, 0);

@@ -1,9 +1,10 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.backend.Mutation;
 import io.distsync.registry.InstanceStatus;
 import io.distsync.registry.Registration;
@@ -13,6 +14,7 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.registry.balance.LoadBalancer;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +76,8 @@ abstract class InstanceInventoryCases extends CoordinationTestBase {
 
     @Test
     @DisplayName("O19: a service whose last instance has crashed is a problem")
+    @Needs({CONNECTION, STORE_TIME})
     void crashedService() {
-        nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node node = new Node(nodes);
         register(node, "a");
         node.cut();

@@ -1,11 +1,11 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.internal.recipe.inventory.StoreAccess;
@@ -14,6 +14,7 @@ import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -209,8 +210,8 @@ abstract class LockInventoryCases extends CoordinationTestBase {
 
     @Test
     @DisplayName("O14: a released holder that is cut off continues, is fenced, and harms nobody when it returns")
+    @Needs(CONNECTION)
     void releaseCutOffHolder() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant old = acquire(a, EXCLUSIVE);
         var next = enqueue(new Node(nodes), EXCLUSIVE);

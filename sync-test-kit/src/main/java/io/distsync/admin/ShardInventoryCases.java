@@ -1,13 +1,15 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardOptions;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -67,8 +69,8 @@ abstract class ShardInventoryCases extends CoordinationTestBase {
 
     @Test
     @DisplayName("O21: a group whose last member has crashed is a problem")
+    @Needs({CONNECTION, STORE_TIME})
     void crashedGroup() {
-        nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node node = new Node(nodes);
         ShardGroup group = join(node, 4, 4);
         eventually().until(() -> group.owned().size() == 4);

@@ -1,7 +1,10 @@
 package io.distsync.admin;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PURGE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +17,6 @@ import io.distsync.DistributedSync;
 import io.distsync.LeaseOptions;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.backend.Check;
@@ -29,6 +31,7 @@ import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.recipe.node.NodeEntry;
 import io.distsync.internal.recipe.node.NodeInventory;
 import io.distsync.internal.recipe.node.StoredNode;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -44,6 +47,7 @@ import org.junit.jupiter.api.Test;
 
 /** The conformance suite of the kinds {@code topics} and {@code nodes}. It is long because it has the cases of each action. */
 @Tag("topic-inventory")
+@Needs(ADMIN)
 public abstract class TopicInventoryConformance extends RecipeConformance {
 
     record Limit(int requests, String note) {}
@@ -327,6 +331,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     @Test
     @DisplayName(
             "O36: a removal needs the head that was seen, deletes all entries and logged values, and makes the store drop the topic")
+    @Needs({PURGE, STORE_TIME})
     void removal() {
         Node node = new Node();
         assumePurge(node);
@@ -355,6 +360,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("O36: a topic that is written after its removal keeps its new entries")
+    @Needs({PURGE, STORE_TIME})
     void writeAfterRemoval() {
         Node node = new Node();
         assumePurge(node);
@@ -515,7 +521,6 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
 
     /** A store may need several sweeps to find that a topic has no subscriber. */
     private void awaitDrop(Node node, String topic) {
-        nodes.require(ServiceFixture.Capability.STORE_TIME);
         eventually().until(() -> {
             nodes.advance(Duration.ofSeconds(2));
             return node.store.describe(topic).isEmpty();
@@ -525,6 +530,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     @Test
     @DisplayName(
             "O37: a node is listed while it runs, returns after its lease has expired, and shows an outdated configuration")
+    @Needs(STORE_TIME)
     void nodeEntries() {
         Node first = new Node();
         KindUnderTest listed = new KindUnderTest(new NodeInventory(new Node().service()));

@@ -1,15 +1,16 @@
 package io.distsync.backend;
 
 import static io.distsync.backend.Answers.answer;
-import static io.distsync.backend.Capability.CONNECTION;
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

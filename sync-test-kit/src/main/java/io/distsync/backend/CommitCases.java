@@ -2,12 +2,14 @@ package io.distsync.backend;
 
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.CommitResult.Conflict;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,7 @@ abstract class CommitCases {
 
     @Test
     @DisplayName("B58: each mutation gets the version that foresee predicted")
+    @Needs(PREDICTED_VERSIONS)
     void mutationsGetThePredictedVersions(TopicUnderTest topic) {
         Version head = topic.put("a", "0");
         for (int round = 0; round < 5; round++) {
@@ -40,6 +43,7 @@ abstract class CommitCases {
 
     @Test
     @DisplayName("B58: an intervening commit invalidates the predicted versions")
+    @Needs(PREDICTED_VERSIONS)
     void interveningCommitInvalidatesThePrediction(TopicUnderTest topic) {
         Version head = topic.put("a", "0");
         Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"));

@@ -1,14 +1,15 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;

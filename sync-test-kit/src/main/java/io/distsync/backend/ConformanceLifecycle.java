@@ -1,12 +1,15 @@
 package io.distsync.backend;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
+import io.distsync.testsupport.prerequisite.Prerequisite;
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -43,19 +46,18 @@ final class ConformanceLifecycle
     @Override
     public void beforeEach(ExtensionContext context) {
         BackendFixture fixture = suite(context).fixture();
-        Map<Capability, String> lacking = fixture.lacking();
-        List<String> reasons = needs(context)
-                .filter(lacking::containsKey)
-                .map(capability -> capability + ": " + lacking.get(capability))
-                .toList();
+        String unmet = Prerequisites.unmet(
+                Prerequisites.neededBy(context.getRequiredTestClass(), context.getRequiredTestMethod()),
+                fixture.lacking());
         Report report = context.getStore(NAMESPACE).getOrDefault(Report.class, Report.class, new Report());
         report.cases.incrementAndGet();
-        if (!reasons.isEmpty()) {
+        if (!unmet.isEmpty()) {
             fixture.close();
-            report.skip(context, String.join("; ", reasons));
+            report.skip(context, unmet);
         }
         StoreUnderTest store = new StoreUnderTest(fixture, leakCheck);
         context.getStore(NAMESPACE).put(StoreUnderTest.class, store);
+        verifyDeclaredLacks(context, fixture);
         if (List.of(context.getRequiredTestMethod().getParameterTypes()).contains(AdminUnderTest.class)
                 && AdminUnderTest.isLacking(store.client())) {
             report.skip(context, "the backend does not implement StoreAdmin");
@@ -116,13 +118,14 @@ final class ConformanceLifecycle
                 .orElseThrow();
     }
 
-    private static Stream<Capability> needs(ExtensionContext context) {
-        Needs ofCase = context.getRequiredTestMethod().getAnnotation(Needs.class);
-        Needs ofClass = context.getRequiredTestMethod().getDeclaringClass().getAnnotation(Needs.class);
-        return Stream.of(ofCase, ofClass)
-                .filter(needs -> needs != null)
-                .flatMap(needs -> Stream.of(needs.value()))
-                .distinct();
+    /** A class that declared a capability of its fixture as lacking would lose cases unnoticed. */
+    private static void verifyDeclaredLacks(ExtensionContext context, BackendFixture fixture) {
+        List<Class<?>> testClasses = new ArrayList<>(context.getEnclosingTestClasses());
+        testClasses.add(context.getRequiredTestClass());
+        Set<Prerequisite> declared = Prerequisites.lackedBy(testClasses);
+        assertThat(Stream.of(Capability.values()).filter(each -> declared.contains(Prerequisites.of(each))))
+                .as("the capabilities in @Lacks")
+                .isSubsetOf(fixture.lacking().keySet());
     }
 
     private static final class Report {

@@ -1,12 +1,13 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.CONNECTION;
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.SyncException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

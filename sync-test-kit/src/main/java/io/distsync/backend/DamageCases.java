@@ -1,19 +1,20 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.FLUSH_CACHES;
-import static io.distsync.backend.Capability.FOREIGN_DATA;
-import static io.distsync.backend.Capability.LOSE_LOG;
-import static io.distsync.backend.Capability.LOSE_STATE;
-import static io.distsync.backend.Capability.LOSE_TOPIC;
-import static io.distsync.backend.Capability.RESTART;
-import static io.distsync.backend.Capability.REWIND;
-import static io.distsync.backend.Capability.UNKNOWN_LAYOUT;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FLUSH_CACHES;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_LOG;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
+import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
+import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

@@ -1,12 +1,13 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.put;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.RecordingSubscriber.Changes;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -1,15 +1,16 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.leased;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.History.Changes;
 import io.distsync.backend.History.Gone;
 import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;

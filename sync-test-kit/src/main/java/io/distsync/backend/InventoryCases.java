@@ -1,18 +1,20 @@
 package io.distsync.backend;
 
 import static io.distsync.backend.Answers.answer;
-import static io.distsync.backend.Capability.CONNECTION;
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.leased;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The reads of {@link StoreAdmin}. */
+@Needs(ADMIN)
 abstract class InventoryCases {
 
     private static final Duration IDLE = Duration.ofMinutes(10);

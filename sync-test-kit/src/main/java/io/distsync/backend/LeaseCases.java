@@ -1,14 +1,16 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.RESTART;
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.leased;
 import static io.distsync.backend.TopicUnderTest.payload;
 import static io.distsync.backend.TopicUnderTest.put;
+import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.CommitResult.Committed;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -352,7 +354,7 @@ abstract class LeaseCases {
     }
 
     @Test
-    @Needs({TIME, Capability.WALL_CLOCK})
+    @Needs({TIME, WALL_CLOCK})
     @DisplayName("F18: a wall clock jump does not shorten or extend a lease, and revisions keep increasing")
     void wallClockJumpsDoNotAffectLeases(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
@@ -397,7 +399,7 @@ abstract class LeaseCases {
 
         try (RecordingSubscriber subscriber = topic.followEntries()) {
             subscriber.awaitState(FeedState.CURRENT);
-            if (!store.fixture().lacking().containsKey(TIME)) {
+            if (!store.fixture().lacking().containsKey(Capability.TIME)) {
                 store.advancePast(ttl);
                 store.advancePast(ttl); // the grace period starts with the first sweep, which may follow the first step
             }

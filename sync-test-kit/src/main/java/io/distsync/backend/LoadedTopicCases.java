@@ -1,15 +1,17 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.RESTART;
-import static io.distsync.backend.Capability.SECOND_CLIENT;
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.leased;
 import static io.distsync.backend.TopicUnderTest.payload;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SECOND_CLIENT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** How topics continue after {@link StoreAdmin#load} and {@link StoreAdmin#raiseEpoch}. */
+@Needs(ADMIN)
 abstract class LoadedTopicCases {
 
     private static final Version TOKEN = new Version(100, 7, -1);

@@ -1,11 +1,14 @@
 package io.distsync.backend;
 
-import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.put;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PURGE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link StoreAdmin#purge}. */
+@Needs({ADMIN, PURGE})
 abstract class PurgeCases {
 
     private static final Duration IDLE = Duration.ofMinutes(10);

@@ -2,6 +2,8 @@ package io.distsync.backend;
 
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +12,7 @@ import io.distsync.backend.CommitResult.TooOld;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.List;
@@ -32,7 +35,7 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @Needs(Capability.LOST_REPLY)
+    @Needs(LOST_REPLY)
     @DisplayName("S13: a lost reply makes the outcome unknown, and a retry returns the original outcome")
     void retryResolvesALostReply(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "before");
@@ -76,7 +79,7 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @Needs(Capability.REFUSAL)
+    @Needs(REFUSAL)
     @DisplayName("S23: a commit that fails with a transient error is not applied and can be retried")
     void transientFailureIsNotApplied(StoreUnderTest store, TopicUnderTest topic) {
         Commit commit = topic.request(List.of(), Mutation.add("counter", 1));

@@ -1,10 +1,13 @@
 package io.distsync.backend;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link Turns}. */
+@Needs(TURNS)
 abstract class TurnCases {
 
     @BeforeEach
@@ -103,7 +107,7 @@ abstract class TurnCases {
     }
 
     @Test
-    @Needs(Capability.TIME)
+    @Needs(TIME)
     @DisplayName("B84: a place expires without requests")
     void placeExpires(StoreUnderTest store, TopicUnderTest topic) {
         Answers.answer(new Waiter(topic, "").turn);

@@ -6,6 +6,8 @@ import static io.distsync.backup.DirectStore.PLAIN;
 import static io.distsync.backup.DirectStore.key;
 import static io.distsync.backup.DirectStore.leased;
 import static io.distsync.backup.DirectStore.put;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SNAPSHOTS;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +42,7 @@ import io.distsync.job.JobStatus;
 import io.distsync.job.UnknownJobException;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.ShardGroup;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -79,6 +82,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("backup")
 @Timeout(120)
+@Needs(ADMIN)
 public abstract class BackupConformance {
 
     private static final RestoreOptions WITHOUT_WAIT = RestoreOptions.defaults().withLeaseWait(Duration.ZERO);
@@ -425,6 +429,7 @@ public abstract class BackupConformance {
 
     @Test
     @DisplayName("K12: a store with snapshots is backed up as it was at one moment")
+    @Needs(SNAPSHOTS)
     void backupIsOneMoment() throws IOException {
         Stores stores = stores(Direction.FROM_BACKEND);
         assumeSnapshots(stores.source());
@@ -448,6 +453,7 @@ public abstract class BackupConformance {
 
     @Test
     @DisplayName("B85: a snapshot has every earlier commit, and none without the commits that preceded it")
+    @Needs(SNAPSHOTS)
     void snapshotRespectsTheOrderOfCommits() {
         SyncBackend backend = emptyBackend();
         assumeSnapshots(backend);

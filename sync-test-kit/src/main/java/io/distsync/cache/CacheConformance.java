@@ -2,10 +2,12 @@ package io.distsync.cache;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.ServiceFixture;
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,8 +28,9 @@ public abstract class CacheConformance {
     protected abstract ServiceFixture createFixture() throws Exception;
 
     @BeforeEach
-    void openStore() throws Exception {
+    void openStore(TestInfo test) throws Exception {
         nodes = new CacheNodes(createFixture());
+        nodes.require(Prerequisites.neededBy(test));
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,12 +11,14 @@ import io.distsync.cache.CacheNodes.Node;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.recipe.node.NodeEntry;
 import io.distsync.internal.recipe.node.StoredNode;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.time.VirtualTime;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The rules for the kind {@code caches}. */
+@Needs(ADMIN)
 abstract class CacheInventoryCases extends CacheTestCase {
 
     private static KindUnderTest inventory(Node node) {
@@ -64,8 +68,8 @@ abstract class CacheInventoryCases extends CacheTestCase {
 
     @Test
     @DisplayName("O42: a clear that does not reach the store fails")
+    @Needs(CONNECTION)
     void clearDuringOutage() {
-        nodes().requireConnection();
         Node node = node();
         KindUnderTest caches = inventory(node);
         Action clear = caches.offered(nodes().cacheName, "clear");

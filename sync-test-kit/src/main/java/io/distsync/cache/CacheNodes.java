@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,11 +9,14 @@ import io.distsync.ServiceFixture;
 import io.distsync.SyncService;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.SyncBackend;
+import io.distsync.testsupport.prerequisite.Prerequisite;
+import io.distsync.testsupport.prerequisite.Prerequisites;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,16 +44,15 @@ final class CacheNodes implements AutoCloseable {
         return fixture instanceof CacheFixture;
     }
 
-    /** Skips the test unless the backend has a shared level. */
-    CacheFixture requireSharedLevel() {
-        assumeTrue(hasSharedLevel(), "the backend has no shared cache level");
-        return (CacheFixture) fixture;
+    /** Skips a case whose prerequisites the fixture lacks. */
+    void require(Set<Prerequisite> needed) {
+        assumeTrue(hasSharedLevel() || !needed.contains(SHARED_CACHE_LEVEL), "the backend has no shared cache level");
+        Prerequisites.assumeMet(needed, fixture::missing);
     }
 
-    /** Skips the test unless the fixture can disconnect a node. */
-    void requireConnection() {
-        String reason = fixture.missing().get(ServiceFixture.Capability.CONNECTION);
-        assumeTrue(reason == null, reason);
+    /** Returns the fixture of a case that needs the shared level. */
+    CacheFixture sharedLevel() {
+        return (CacheFixture) fixture;
     }
 
     @Override
@@ -95,7 +98,7 @@ final class CacheNodes implements AutoCloseable {
         }
 
         void cutFeed() {
-            requireSharedLevel().cutFeed(backend);
+            sharedLevel().cutFeed(backend);
             awaitMode(CacheMode.L2_ONLY);
             awaitAllStripes(CacheStore.State.FEED_DOWN);
         }

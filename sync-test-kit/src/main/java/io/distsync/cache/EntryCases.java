@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +9,7 @@ import io.distsync.Together;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.CacheNodes.Node;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +46,8 @@ abstract class EntryCases extends CacheTestCase {
 
     @Test
     @DisplayName("N7: memory keeps an entry for the time that it has left in the store")
+    @Needs(SHARED_CACHE_LEVEL)
     void memoryKeepsTheRemainingTime() {
-        nodes().requireSharedLevel();
         Node reader = node();
         read(node(OPTIONS.withTimeToLive(LONG)));
 
@@ -62,8 +64,8 @@ abstract class EntryCases extends CacheTestCase {
 
     @Test
     @DisplayName("N9: a value that cannot be decoded is a counted miss, and a node without a memory level replaces it")
+    @Needs(SHARED_CACHE_LEVEL)
     void undecodableValueIsAMiss() {
-        nodes().requireSharedLevel();
         String name = nodes().cacheName + "2";
         node().caches.cache(name, String.class, OPTIONS).put(KEY, "no number");
         SyncCache<String, Integer> numbers = node().caches.cache(name, Integer.class, OPTIONS.withMaximumSize(0));
@@ -135,8 +137,8 @@ abstract class EntryCases extends CacheTestCase {
 
     @Test
     @DisplayName("N20: a value above the size limit stays in memory, where invalidations reach it")
+    @Needs(SHARED_CACHE_LEVEL)
     void oversizedValueStaysInMemory() {
-        nodes().requireSharedLevel();
         Node writer = node(OPTIONS.withMaxValueBytes(10));
         Node other = node();
         read(other);

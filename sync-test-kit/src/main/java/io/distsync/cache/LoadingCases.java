@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +12,7 @@ import io.distsync.cache.CacheLookup.Miss;
 import io.distsync.cache.CacheNodes.Node;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -128,8 +130,8 @@ abstract class LoadingCases extends CacheTestCase {
 
     @Test
     @DisplayName("N6: ten nodes share one load")
+    @Needs(SHARED_CACHE_LEVEL)
     void nodesShareOneLoad() {
-        nodes().requireSharedLevel();
         List<Node> ten = Stream.generate(this::node).limit(10).toList();
 
         missTogether(10, ten::get);

@@ -1,5 +1,7 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +12,7 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,18 +25,19 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N3: a node that missed a few invalidations drops them and keeps most other entries")
+    @Needs(CONNECTION)
     void fewMissedInvalidations() {
         assertThat(entriesLeftAfterMissing(2, 200)).isBetween(180L, 198L);
     }
 
     @Test
     @DisplayName("N3: a node that missed very many invalidations drops them all")
+    @Needs(CONNECTION)
     void manyMissedInvalidations() {
         assertThat(entriesLeftAfterMissing(1_500, 1_500)).isZero();
     }
 
     private long entriesLeftAfterMissing(int missed, int cached) {
-        nodes().requireConnection();
         Node writer = node();
         Node reader = node();
         readAll(reader, keys(cached));
@@ -50,8 +54,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N4: without its feed, a cache bypasses memory, serves stale values for a limited time, or fails")
+    @Needs(SHARED_CACHE_LEVEL)
     void feedLossPolicies() {
-        nodes().requireSharedLevel();
         Node bypassing = node();
         Node serving = node(OPTIONS.withFeedLossPolicy(FeedLossPolicy.SERVE_STALE));
         Node failing = node(OPTIONS.withFeedLossPolicy(FeedLossPolicy.FAIL));
@@ -69,8 +73,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N4: without its feed, a read after a write does not receive the result of an earlier load")
+    @Needs(SHARED_CACHE_LEVEL)
     void joiningCallerSeesTheWrite() {
-        nodes().requireSharedLevel();
         Node reader = node();
         reader.cutFeed();
         SlowLoad load = new SlowLoad(reader);
@@ -85,8 +89,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N5: without the store, memory serves each value for at most max-stale")
+    @Needs(CONNECTION)
     void storeIsDown() {
-        nodes().requireConnection();
         Node node = node();
         read(node);
         node.cut();
@@ -104,8 +108,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N8: a value that the store did not receive does not enter memory")
+    @Needs(CONNECTION)
     void failedWriteIsNotCached() {
-        nodes().requireConnection();
         Node node = node();
         read(node);
         node.cut();
@@ -121,8 +125,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N10: the mode changes from NORMAL to L2_ONLY, to LOCAL_ONLY and back")
+    @Needs(CONNECTION)
     void modesAreVisible() {
-        nodes().requireConnection();
         Node node = node();
         if (nodes().hasSharedLevel()) {
             node.cutFeed();
@@ -136,8 +140,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N14: a disconnected node delivers its evictions before it is NORMAL again")
+    @Needs(CONNECTION)
     void evictionOfADisconnectedNode() {
-        nodes().requireConnection();
         Node reader = node();
         Node writer = node();
         awaitValue("old", writer, reader);
@@ -153,8 +157,9 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N15: a restart from an old snapshot revives no entry and no token")
+    @Needs(SHARED_CACHE_LEVEL)
     void restartFromAnOldSnapshot() {
-        CacheFixture store = nodes().requireSharedLevel();
+        CacheFixture store = nodes().sharedLevel();
         Node node = node();
         node.cache.put("evicted", "old");
         Miss<String> miss = miss(node);
@@ -171,8 +176,9 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N15: a node detects a message that was lost on a living connection")
+    @Needs(SHARED_CACHE_LEVEL)
     void lostMessage() {
-        CacheFixture store = nodes().requireSharedLevel();
+        CacheFixture store = nodes().sharedLevel();
         store.shortenHeartbeat();
         Node node = node();
         read(node);
@@ -185,8 +191,8 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N16: a clear reaches a disconnected node, and the clear of a disconnected node reaches the others")
+    @Needs(CONNECTION)
     void clearAndDisconnectedNodes() {
-        nodes().requireConnection();
         Node connected = node();
         Node disconnected = node();
         read(disconnected);
@@ -204,8 +210,9 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N18: a store that refuses new data still delivers evictions, puts and clears")
+    @Needs(SHARED_CACHE_LEVEL)
     void fullStoreStillInvalidates() {
-        CacheFixture store = nodes().requireSharedLevel();
+        CacheFixture store = nodes().sharedLevel();
         Node writer = node();
         Node reader = node();
         read(reader);
@@ -225,8 +232,9 @@ abstract class OutageCases extends CacheTestCase {
 
     @Test
     @DisplayName("N18: a store that evicts cache entries keeps its locks")
+    @Needs(SHARED_CACHE_LEVEL)
     void locksSurviveAFullStore() {
-        CacheFixture store = nodes().requireSharedLevel();
+        CacheFixture store = nodes().sharedLevel();
         Node node = node(OPTIONS.withMaximumSize(0));
         try (SyncLocks locks = SyncLocks.using(node.service);
                 SyncLocks rival = SyncLocks.using(node().service)) {

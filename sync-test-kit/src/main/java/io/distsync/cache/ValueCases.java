@@ -1,17 +1,19 @@
 package io.distsync.cache;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.distsync.cache.CacheLookup.Miss;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Values that another node cannot decode exactly, and value classes that differ between two releases. */
+@Needs(SHARED_CACHE_LEVEL)
 abstract class ValueCases extends CacheTestCase {
 
     record Before(String name) {}
@@ -23,11 +25,6 @@ abstract class ValueCases extends CacheTestCase {
 
         @JsonProperty
         String reason = "denied";
-    }
-
-    @BeforeEach
-    void requireSharedLevel() {
-        nodes().requireSharedLevel();
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.distsync.config;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.DEFAULT_PAYLOAD_LIMIT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SERIALIZES;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -9,12 +12,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.FeedState;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,8 +173,8 @@ public abstract class ConfigConformance extends RecipeConformance {
 
     @Test
     @DisplayName("G2: an undecodable document does not reset the object to its defaults")
+    @Needs(SERIALIZES)
     void undecodableDocumentKeepsTheObject() {
-        nodes.require(Capability.SERIALIZES);
         Node node = new Node();
         node.force(DEFAULT, "max", "20");
         ConfigSnapshot known = node.config.snapshot(PROD);
@@ -214,8 +217,8 @@ public abstract class ConfigConformance extends RecipeConformance {
 
     @Test
     @DisplayName("G3: a disconnected node keeps its object, and then catches up with the newest valid one")
+    @Needs(CONNECTION)
     void disconnectedNodeCatchesUp() {
-        nodes.require(Capability.CONNECTION);
         Node writer = new Node();
         Node reader = new Node();
         LiveConfig<Pool> pool = reader.watch();
@@ -321,6 +324,7 @@ public abstract class ConfigConformance extends RecipeConformance {
 
     @Test
     @DisplayName("G5: a document of the maximum size is stored, and a larger one is rejected")
+    @Needs(DEFAULT_PAYLOAD_LIMIT)
     void sizeIsLimited() {
         Node node = new Node();
         assumeTrue(

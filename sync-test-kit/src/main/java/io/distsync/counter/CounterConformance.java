@@ -1,5 +1,7 @@
 package io.distsync.counter;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -226,8 +228,8 @@ public abstract class CounterConformance extends RecipeConformance {
 
     @Test
     @DisplayName("C5: the share of a paused node counts until its lease expires, and again after the node resumes")
+    @Needs(STORE_TIME)
     void pausedNode() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         LeasedCounter b = new Node(nodes).leased();
         a.leased().add("x", 7);
@@ -287,8 +289,8 @@ public abstract class CounterConformance extends RecipeConformance {
 
     @Test
     @DisplayName("C7: during an outage the known totals remain, and additions are written afterwards")
+    @Needs(CONNECTION)
     void outage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LeasedCounter b = new Node(nodes).leased();
         a.leased().add("x", 1);
@@ -307,8 +309,8 @@ public abstract class CounterConformance extends RecipeConformance {
 
     @Test
     @DisplayName("C7: a share that returns to its old value during an outage is still written")
+    @Needs(CONNECTION)
     void shareReturnsToItsOldValue() {
-        nodes.require(Capability.CONNECTION);
         Duration lease = Duration.ofSeconds(1);
         Node a = new Node(nodes, lease);
         LeasedCounter b = new Node(nodes).leased();

@@ -1,5 +1,7 @@
 package io.distsync.election;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
@@ -15,6 +16,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -272,8 +274,8 @@ public abstract class ElectionConformance extends RecipeConformance {
     @Test
     @DisplayName("E3: a blocked revoked callback keeps its candidate from leading and delays others by at "
             + "most one lease")
+    @Needs(STORE_TIME)
     void revokedThatDoesNotReturn() throws Exception {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         BlockingListener slow = new BlockingListener();
@@ -431,8 +433,8 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     @Test
     @DisplayName("E7: a leader that was paused beyond its lease sees an invalid term, and the store rejects its token")
+    @Needs(STORE_TIME)
     void pausedLeader() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Topic<String> guarded = Topic.of("guarded:" + nodes.unique("g"), String.class);
@@ -469,8 +471,8 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     @Test
     @DisplayName("E7: an isolated leader ends its own term and rejoins after reconnecting")
+    @Needs({CONNECTION, STORE_TIME})
     void isolated() {
-        nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Participant first = join(a, options().withLease(SHORT));
@@ -491,8 +493,8 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     @Test
     @DisplayName("E8: the leases of the leader and of waiting candidates are renewed")
+    @Needs(STORE_TIME)
     void renewal() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Duration lease = Duration.ofMillis(1_500);
@@ -512,8 +514,8 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     @Test
     @DisplayName("E8: a term survives a short outage")
+    @Needs(CONNECTION)
     void shortOutage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Participant first = join(a, options().withLease(Duration.ofSeconds(6)));
         LeaderTerm term = first.term(1);
@@ -527,8 +529,8 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     @Test
     @DisplayName("E8: an outage longer than the lease revokes the term once, and a new term follows")
+    @Needs(CONNECTION)
     void longOutage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Participant first = join(a, options().withLease(SHORT));
         LeaderTerm old = first.term(1);

@@ -4,6 +4,7 @@ import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.event.Accounts.withIds;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import io.distsync.event.internal.format.IndexItem;
 import io.distsync.event.internal.format.Keys;
 import io.distsync.event.internal.format.Origin;
 import io.distsync.event.internal.format.TrimmedStream;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
@@ -289,6 +291,7 @@ abstract class EventAppendConformance extends EventTestBase {
 
     @Test
     @DisplayName("V2: the store forgets an append without an exact version after the idempotency window")
+    @Needs(STORE_TIME)
     void idempotencyWindow() {
         EventStore<Event> store =
                 new Node().open(Accounts.TYPES, builder -> builder.idempotencyWindow(Duration.ofMillis(50)));

@@ -3,6 +3,7 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.event.EventHandlerOptions.fromBeginning;
 import static io.distsync.event.EventHandlerOptions.fromNow;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -356,6 +358,7 @@ abstract class HandlerConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("V10: a renamed handler that skips events is reported")
+    @Needs(ADMIN)
     void renamed() {
         Node old = new Node();
         assumeTrue(old.service().backend().admin().isPresent(), "the backend does not implement StoreAdmin");

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import io.distsync.admin.KindUnderTest;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +40,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("O40: a node without the projection shows its owner, and its lag in events")
+    @Needs(ADMIN)
     void lagAndOwner() {
         KindUnderTest projections = inventory(new Node());
         Node node = new Node();
@@ -66,6 +69,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("O41: a repeated command is stale, but the progress of a projection makes no command stale")
+    @Needs(ADMIN)
     void commands() {
         KindUnderTest projections = inventory(new Node());
         Node node = new Node();
@@ -94,6 +98,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
     @Test
     @DisplayName(
             "O40: an event handler is never rebuilt, and only its own node knows the lag of a read model in memory")
+    @Needs(ADMIN)
     void handlerAndMemory() {
         KindUnderTest remote = inventory(new Node());
         Node node = new Node();
@@ -119,6 +124,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("O45: any node shows the cause of a failure if it shows values, until the stream has an erasure")
+    @Needs(ADMIN)
     void cause() {
         KindUnderTest remote = inventory(new Node());
         Node node = new Node();
@@ -143,6 +149,7 @@ abstract class ProjectionInventoryConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("O45: the cause is not kept if the event was erased during the last attempt")
+    @Needs(ADMIN)
     void causeOfAnErasedEvent() {
         Node node = new Node();
         KindUnderTest projections = inventory(node);

@@ -3,6 +3,7 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.amounts;
 import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.withIds;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +17,7 @@ import io.distsync.event.Accounts.Noted;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.event.internal.format.IndexItem;
 import io.distsync.event.internal.format.Totals;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -130,6 +132,7 @@ abstract class RemovalConformance extends ProjectionTestBase {
 
     @Test
     @DisplayName("V2: a repeated append or command does not revive a deleted stream within the idempotency window")
+    @Needs(STORE_TIME)
     void repetitionAfterDeletion() {
         Node node = new Node();
         EventStore<Event> store = node.open(Accounts.TYPES, builder -> builder.idempotencyWindow(LEASE));

@@ -6,11 +6,13 @@ import static io.distsync.job.JobOutcome.MISSED;
 import static io.distsync.job.JobOutcome.SKIPPED;
 import static io.distsync.job.JobOutcome.SUCCEEDED;
 import static io.distsync.job.JobOutcome.TIMED_OUT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -311,6 +313,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
     @Test
     @DisplayName("J11: after the store has lost its data, the job continues with the next due time")
+    @Needs(LOSE_TOPIC)
     void storeLosesItsData() {
         Node node = start(EVERY_100, CATCH_UP_ALL);
         moveTo(150, node);
@@ -326,6 +329,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
     @Test
     @DisplayName("J11: a running node restores a lost pause, also of a job that it has not scheduled")
+    @Needs(LOSE_TOPIC)
     void pauseSurvivesLossOfData() {
         Node node = start(EVERY_100, CATCH_UP_ALL).schedule("foreign", EVERY_100, OPTIONS, NO_WORK);
         node.jobs.unschedule("foreign");
@@ -348,6 +352,7 @@ public abstract class JobFailureConformance extends JobScheduleConformance {
 
     @Test
     @DisplayName("J11: a lost pause returns although a new node has stored the job first")
+    @Needs(LOSE_TOPIC)
     void pauseSurvivesEarlierRegistration() {
         Node witness = start(EVERY_100, OPTIONS);
         witness.jobs.pause(JOB);

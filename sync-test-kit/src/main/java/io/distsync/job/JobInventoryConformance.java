@@ -2,6 +2,7 @@ package io.distsync.job;
 
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +14,7 @@ import io.distsync.admin.ResourceQuery;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardOptions;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
     @Test
     @Tag("job-inventory")
     @DisplayName("O38: any node lists the jobs of all namespaces in pages")
+    @Needs(ADMIN)
     void inventoryListsAllNamespaces() {
         KindUnderTest jobs = operator();
         for (String namespace : List.of("operators", "other shop")) {
@@ -59,6 +62,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
     @Test
     @Tag("job-inventory")
     @DisplayName("O38: a job shows its runs, and whether it is failing, overdue or orphaned")
+    @Needs(ADMIN)
     void inventoryShowsRunsAndProblems() {
         KindUnderTest jobs = operator();
         Node node = new Node().schedule(JOB, EVERY_100, OPTIONS, run -> {
@@ -84,6 +88,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
     @Test
     @Tag("job-inventory")
     @DisplayName("O39: a repeated action on a job is stale, but the runs of the job make no action stale")
+    @Needs(ADMIN)
     void inventoryBindsActions() {
         KindUnderTest jobs = operator();
         Node node = start(EVERY_100, OPTIONS);
@@ -112,6 +117,7 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
     @Test
     @Tag("job-inventory")
     @DisplayName("O38: a job with shards shows the attempts of each shard, and cannot be deleted while one runs")
+    @Needs(ADMIN)
     void inventoryShowsShards() {
         KindUnderTest jobs = operator();
         Node node = new Node();

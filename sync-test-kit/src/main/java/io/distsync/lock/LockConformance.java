@@ -1,5 +1,7 @@
 package io.distsync.lock;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.CommitOutcome;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.Together;
 import io.distsync.Topic;
@@ -23,6 +24,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -352,8 +354,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L9: a holder that pauses beyond its lease has an invalid grant, and the store rejects its token")
+    @Needs(STORE_TIME)
     void pausedHolder() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Topic<String> guarded = Topic.of("guarded:" + nodes.unique("g"), String.class);
@@ -390,8 +392,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L10: the leases of holders and waiters are renewed")
+    @Needs(STORE_TIME)
     void renewal() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofMillis(1_500));
@@ -429,8 +431,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L11: a lock survives a short outage")
+    @Needs(CONNECTION)
     void shortOutage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant grant =
                 held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofSeconds(6))));
@@ -445,8 +447,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L11: an outage longer than the lease loses the lock permanently, with one notification")
+    @Needs(CONNECTION)
     void longOutage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LockGrant grant =
                 held(a.locks().tryLock("x", WITHIN_LEASE, LockOptions.defaults().withLease(Duration.ofMillis(500))));
@@ -564,8 +566,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L14: during an outage, a call fails within the service timeout or the wait, whichever is longer")
+    @Needs(CONNECTION)
     void outageFailsTheCallInTime() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes, Duration.ofSeconds(1));
         acquire(a, "before").close();
         a.cut();
@@ -661,8 +663,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     @Test
     @DisplayName("L20: a minimum hold lasts for its period, also for a node whose clock is ahead")
+    @Needs(STORE_TIME)
     void minimumHold() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node ahead = new Node(nodes);
         ahead.wakeAfter(Duration.ofSeconds(25));

@@ -1,5 +1,8 @@
 package io.distsync.registry;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +12,6 @@ import io.distsync.FeedStatus;
 import io.distsync.MapChange;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
@@ -18,6 +20,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.message.Text;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -165,8 +168,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R1: a crashed instance is removed when its lease expires")
+    @Needs(STORE_TIME)
     void crash() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         ServiceView onB = b.view("orders");
@@ -264,8 +267,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R3: heartbeats keep an instance listed and cause no changes")
+    @Needs(STORE_TIME)
     void heartbeats() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Recording log = record(b);
@@ -283,8 +286,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R3: an instance registers again after a pause that is longer than its lease")
+    @Needs(STORE_TIME)
     void pausedHeartbeats() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Recording log = record(b);
@@ -370,6 +373,7 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R5: after the store restarts empty, all live instances register again and stay listed meanwhile")
+    @Needs(LOSE_TOPIC)
     void storeRestartedEmpty() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -521,8 +525,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R9: during an outage a view keeps its last list and reports that it is stale")
+    @Needs(CONNECTION)
     void outage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         a.registry().register(instance("one"));
@@ -540,8 +544,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R9: instances whose leases expire during an outage stay listed until they register again")
+    @Needs({CONNECTION, STORE_TIME})
     void outageLongerThanTheLease() {
-        nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Node sweeping = new Node(nodes);
@@ -568,8 +572,8 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     @Test
     @DisplayName("R9: a registration made during an outage is written after the outage")
+    @Needs(CONNECTION)
     void registeredDuringAnOutage() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         a.cut();

@@ -1,5 +1,8 @@
 package io.distsync.semaphore;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
-import io.distsync.ServiceFixture.Capability;
 import io.distsync.SyncMap;
 import io.distsync.Together;
 import io.distsync.Topic;
@@ -20,6 +22,7 @@ import io.distsync.internal.recipe.queue.QueueEntry;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
+import io.distsync.testsupport.prerequisite.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -269,8 +272,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     @Test
     @DisplayName("P4: a node with a stale capacity grants neither too many nor too few permits")
+    @Needs(FEED_DELAY)
     void staleCapacity() {
-        nodes.require(Capability.FEED_DELAY);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         List<Permit> held = List.of(acquire(a.semaphore(2)), acquire(a.semaphore(2)));
@@ -328,8 +331,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     @Test
     @DisplayName("P5: a paused holder loses its permits to other requests and is notified")
+    @Needs(STORE_TIME)
     void pausedHolder() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Permit one = acquire(a.semaphore(2));
@@ -350,8 +353,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     @Test
     @DisplayName("P5: the leases of holders and waiters are renewed")
+    @Needs(STORE_TIME)
     void renewal() {
-        nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes, Duration.ofMillis(1_500));
         Permit held = acquire(a.semaphore(1));
         CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(WITHIN_LEASE);
@@ -429,8 +432,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     @Test
     @DisplayName("P7: during an outage, a call fails within the service timeout or the wait, whichever is longer")
+    @Needs(CONNECTION)
     void outageFailsTheCallInTime() {
-        nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes, LEASE, Duration.ofSeconds(1));
         acquire(a.semaphore(1)).close();
         a.cut();

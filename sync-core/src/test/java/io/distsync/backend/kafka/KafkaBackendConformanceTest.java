@@ -1,7 +1,10 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
+
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.AfterAll;
@@ -9,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the suite of the SPI on servers of its own, because some cases restart Redis. */
 @ServerTest
+@Lacks(WALL_CLOCK)
 class KafkaBackendConformanceTest extends SyncBackendConformance {
 
     private static KafkaStore store;

@@ -1,15 +1,19 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SNAPSHOTS;
+
 import io.distsync.ServiceFixture;
 import io.distsync.Shared;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.redis.RedisCacheFixture;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import java.util.List;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs the test kit on one Redis server and one broker, beside {@link KafkaBackendConformanceTest} in another JVM. */
 @ServerTest
 @WithoutSuites(SyncTestKit.Backend.class)
+@Lacks({FEED_DELAY, SNAPSHOTS})
 class KafkaConformanceTest extends SyncTestKit {
 
     @RegisterExtension

@@ -1,8 +1,14 @@
 package io.distsync.backend.kafka;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackend;
@@ -10,6 +16,7 @@ import io.distsync.backend.SyncBackendConformance;
 import io.distsync.backend.redis.RedisClusterFixture;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -26,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs the backend conformance suite on Kafka and a Redis Cluster of three masters, each with its own outboxes. */
 @ServerTest
 @FullBuildTest
+@Lacks({TIME, WALL_CLOCK, CONNECTION, SILENCE, LOST_REPLY, REFUSAL, REWIND})
 class KafkaOnClusterConformanceTest extends SyncBackendConformance {
 
     private static RedisCluster cluster;
@@ -38,7 +46,7 @@ class KafkaOnClusterConformanceTest extends SyncBackendConformance {
         driver = RedisClusterClient.create(
                 RedisURI.create("127.0.0.1", cluster.masters().get(0).port()));
         kafka = EmbeddedKafka.launch();
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
     }
 
     @AfterAll

@@ -5,7 +5,6 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.CasResult;
 import io.distsync.SyncService;
@@ -28,6 +27,7 @@ import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -58,7 +58,8 @@ class HostedRedisTest extends RedisTestCase {
 
     @BeforeEach
     void requireShardedChannels() {
-        assumeTrue(!String.valueOf(server.call("INFO", "server")).contains("redis_version:6."));
+        Machine.assume(
+                !String.valueOf(server.call("INFO", "server")).contains("redis_version:6."), "Redis is older than 7.0");
     }
 
     @AfterEach

@@ -1,8 +1,11 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
+
 import io.distsync.Shared;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the suite of the SPI on a server of its own, because some cases restart the server. */
 @ServerTest
+@Lacks(WALL_CLOCK)
 class RedisBackendConformanceTest extends SyncBackendConformance {
 
     @RegisterExtension

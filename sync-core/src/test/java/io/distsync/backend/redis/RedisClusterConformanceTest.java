@@ -1,6 +1,14 @@
 package io.distsync.backend.redis;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
@@ -8,6 +16,7 @@ import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.cache.CacheConformance;
 import io.distsync.shard.ShardConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -31,7 +40,7 @@ class RedisClusterConformanceTest {
     private static void startServers(Durability durability) {
         cluster = RedisCluster.start(3, durability);
         driver = RedisClusterClient.create(cluster.masters().get(0).uri());
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
     }
 
     private static void stopServers() {
@@ -40,6 +49,7 @@ class RedisClusterConformanceTest {
     }
 
     @Nested
+    @Lacks({TIME, WALL_CLOCK, CONNECTION, SILENCE, LOST_REPLY, REFUSAL, REWIND})
     class Backend extends SyncBackendConformance {
 
         @BeforeAll
@@ -59,6 +69,7 @@ class RedisClusterConformanceTest {
     }
 
     @Nested
+    @Lacks({CONNECTION, STORE_TIME, FEED_DELAY})
     class Service extends SyncServiceConformance {
 
         @BeforeAll

@@ -4,7 +4,6 @@ import static io.distsync.event.Accounts.booked;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.ServiceFixture;
 import io.distsync.SyncService;
@@ -38,7 +37,7 @@ class RedisClusterEventStoreTest {
     @DisplayName("V8: appends and a projection continue after the slot of a large event store has moved")
     void slotMigration() {
         try (RedisCluster cluster = RedisCluster.start(2, Durability.NONE)) {
-            assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+            cluster.assumeShardedChannels();
             try (RedisClusterClient driver =
                             RedisClusterClient.create(cluster.masters().get(0).uri());
                     ServiceFixture fixture = ServiceFixture.of(new RedisClusterFixture(cluster, driver));

@@ -4,7 +4,6 @@ import static io.distsync.backend.redis.FailoverLoad.CALL_TIMEOUT;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Selection;
@@ -49,7 +48,7 @@ class RedisClusterFailoverTest {
         seed = RedisURI.create("127.0.0.1", replica.port());
         seed.setTimeout(Duration.ofSeconds(2));
         driver = RedisClusterClient.create(seed);
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
         primary.call("CONFIG", "SET", "repl-diskless-sync-delay", "0", "cluster-node-timeout", "15000");
         replica.call("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
         String id = String.valueOf(primary.call("CLUSTER", "MYID"));

@@ -4,7 +4,6 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
@@ -54,7 +53,7 @@ class RedisClusterListingTest {
         driver = RedisClusterClient.create(cluster.masters().get(0).uri());
         backend = RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", 0))
                 .build();
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
         topics = Listing.createTopics(backend, 400);
         List<RedisServer> ordered = cluster.masters().stream()
                 .sorted(Comparator.comparing(master -> String.valueOf(master.call("CLUSTER", "MYID"))))

@@ -5,7 +5,6 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Change;
@@ -64,7 +63,7 @@ class RedisClusterTest {
     static void start() {
         cluster = RedisCluster.start(3, Durability.ALWAYS);
         driver = RedisClusterClient.create(seed());
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
     }
 
     @AfterAll

@@ -1,9 +1,13 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SNAPSHOTS;
+
 import io.distsync.ServiceFixture;
 import io.distsync.Shared;
 import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.EssentialTest;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs the test kit on one Redis server, beside {@link RedisBackendConformanceTest} in another JVM. */
 @ServerTest
 @WithoutSuites(SyncTestKit.Backend.class)
+@Lacks({FEED_DELAY, SNAPSHOTS})
 class RedisConformanceTest extends SyncTestKit {
 
     @RegisterExtension

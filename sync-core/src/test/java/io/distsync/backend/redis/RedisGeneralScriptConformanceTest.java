@@ -1,7 +1,10 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
+
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs the backend conformance suite without the fast scripts. */
 @ServerTest
 @FullBuildTest
+@Lacks(WALL_CLOCK)
 class RedisGeneralScriptConformanceTest extends SyncBackendConformance {
 
     private static RedisServer server;

@@ -4,7 +4,6 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
@@ -30,6 +29,7 @@ import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -333,7 +333,8 @@ class RedisGroupTest extends RedisTestCase {
     @ParameterizedTest
     @EnumSource(names = {"CLUSTER", "PROXY"})
     void topicsOfDifferentSlotsShareNoCall(Sharding sharding) throws IOException {
-        assumeTrue(!String.valueOf(server.call("INFO", "server")).contains("redis_version:6."));
+        Machine.assume(
+                !String.valueOf(server.call("INFO", "server")).contains("redis_version:6."), "Redis is older than 7.0");
         if (sharding == Sharding.CLUSTER) {
             RedisURI seed = RedisURI.create(
                     own(RedisCluster.start(2, Durability.NONE)).masters().get(0).uri());

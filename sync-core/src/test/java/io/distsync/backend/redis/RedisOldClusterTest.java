@@ -3,7 +3,6 @@ package io.distsync.backend.redis;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Commit;
@@ -14,6 +13,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -33,7 +33,7 @@ class RedisOldClusterTest {
     @Test
     void clusterWithoutShardedChannelsIsRejectedBeforeAnyWrite() {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE)) {
-            assumeFalse(cluster.hasShardedChannels(), "the cluster is new enough");
+            Machine.assume(!cluster.hasShardedChannels(), "no Redis before 7.0 is selected");
             RedisURI seed =
                     RedisURI.create("127.0.0.1", cluster.masters().get(0).port());
             RedisClusterClient driver = RedisClusterClient.create(seed);

@@ -3,7 +3,6 @@ package io.distsync.backend.redis;
 import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -56,7 +55,7 @@ class RedisPurgeTest {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE);
                 RedisClusterClient driver =
                         RedisClusterClient.create(cluster.masters().get(0).uri())) {
-            assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+            cluster.assumeShardedChannels();
             try (RedisClusterFixture fixture = new RedisClusterFixture(cluster, driver);
                     SyncBackend backend = fixture.open();
                     SyncService service = SyncService.using(backend)) {

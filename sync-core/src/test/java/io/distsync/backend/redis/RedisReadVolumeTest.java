@@ -3,7 +3,6 @@ package io.distsync.backend.redis;
 import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.DistributedSync;
 import io.distsync.MapReplica;
@@ -20,6 +19,7 @@ import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.wait.Waits;
 import io.distsync.version.Version;
@@ -67,7 +67,7 @@ class RedisReadVolumeTest extends RedisTestCase {
     @FullBuildTest
     @DisplayName("F38: views load although their sum exceeds the memory that Redis grants its clients")
     void viewsLoadWithinTheClientMemoryOfRedis() {
-        assumeTrue(
+        Machine.assume(
                 String.valueOf(server.call("CONFIG", "GET", "maxmemory-clients"))
                         .contains("maxmemory"),
                 "needs Redis 7");

@@ -1,9 +1,20 @@
 package io.distsync.backend.redis;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TIME;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
+
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -38,6 +49,7 @@ class RedisSentinelConformanceTest {
     }
 
     @Nested
+    @Lacks({TIME, WALL_CLOCK, CONNECTION, SILENCE, LOST_REPLY, REFUSAL, REWIND})
     class Backend extends SyncBackendConformance {
 
         @BeforeAll
@@ -57,6 +69,7 @@ class RedisSentinelConformanceTest {
     }
 
     @Nested
+    @Lacks({CONNECTION, STORE_TIME, FEED_DELAY})
     class Service extends SyncServiceConformance {
 
         @BeforeAll

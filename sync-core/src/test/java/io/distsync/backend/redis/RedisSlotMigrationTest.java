@@ -4,7 +4,6 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Change;
@@ -139,7 +138,7 @@ class RedisSlotMigrationTest {
     static void start() {
         cluster = RedisCluster.start(2, Durability.NONE);
         driver = RedisClusterClient.create(seed());
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
     }
 
     @AfterAll

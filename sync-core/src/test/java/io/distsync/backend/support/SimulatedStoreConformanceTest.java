@@ -1,9 +1,21 @@
 package io.distsync.backend.support;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FLUSH_CACHES;
+import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_LOG;
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
+import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
+import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
+
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testsupport.prerequisite.Lacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,6 +26,7 @@ import java.util.Map;
  * Tests {@link TopicStore} and {@link Follower} as parts of a remote backend. The cases for broken connections and lost
  * history run without a server.
  */
+@Lacks({WALL_CLOCK, SILENCE, RESTART, LOSE_STATE, LOSE_LOG, FLUSH_CACHES, FOREIGN_DATA, UNKNOWN_LAYOUT, ADMIN, TURNS})
 class SimulatedStoreConformanceTest extends SyncBackendConformance {
 
     @Override

@@ -1,10 +1,10 @@
 package io.distsync.registry.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.distsync.registry.ServiceInstance;
+import io.distsync.testsupport.tier.Machine;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,10 @@ class AllocationTest {
     @MethodSource("io.distsync.registry.balance.StrategiesTest#everyStrategy")
     @DisplayName("R32: a choice allocates nothing")
     void choiceAllocatesNothing(StrategiesTest.Named named) {
-        assumeTrue(ManagementFactory.getThreadMXBean() instanceof ThreadMXBean bean
-                && bean.isThreadAllocatedMemorySupported());
+        Machine.assume(
+                ManagementFactory.getThreadMXBean() instanceof ThreadMXBean bean
+                        && bean.isThreadAllocatedMemorySupported(),
+                "the JVM does not count allocations");
         List<ServiceInstance> instances = Fleet.of(1_000);
         Balancer balancer = Balancer.of(() -> instances, named.strategy());
         choose(balancer); // warm-up: builds tables and loads classes

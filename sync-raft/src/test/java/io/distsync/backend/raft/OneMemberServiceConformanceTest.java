@@ -1,8 +1,12 @@
 package io.distsync.backend.raft;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
+
 import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -10,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs the test kit on one member. {@link OneMemberBackendConformanceTest} runs the suite that needs a manual clock. */
 @ServerTest
 @WithoutSuites(SyncTestKit.Backend.class)
+@Lacks({LOSE_TOPIC, SHARED_CACHE_LEVEL})
 class OneMemberServiceConformanceTest extends SyncTestKit {
 
     @RegisterExtension

@@ -1,10 +1,8 @@
 package io.distsync.boot.autoconfigure;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.Machine;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.ContainerFetchException;
 import org.testcontainers.containers.GenericContainer;
@@ -30,9 +28,9 @@ public final class Containers {
         try {
             available = DockerClientFactory.instance().isDockerAvailable();
         } catch (RuntimeException e) {
-            abort("Docker cannot be used from here: " + e.getMessage());
+            throw Machine.lacks("Docker cannot be used from here: " + e.getMessage());
         }
-        assumeTrue(available, "Docker is unavailable");
+        Machine.assume(available, "Docker is unavailable");
     }
 
     /** Starts the container, or skips the test if its image is unavailable. */
@@ -40,7 +38,7 @@ public final class Containers {
         try {
             container.start();
         } catch (ContainerFetchException e) {
-            abort("Cannot pull the image: " + e.getMessage());
+            throw Machine.lacks("Cannot pull the image: " + e.getMessage());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.testsupport.tier.Machine;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -21,7 +21,7 @@ public final class WebFluxApplications {
 
     public static ConfigurableApplicationContext run(SpringApplicationBuilder application, String... arguments)
             throws IOException {
-        assumeTrue(Files.isDirectory(JARS), "the profile 'full' copies WebFlux");
+        Machine.assume(Files.isDirectory(JARS), "the profile 'full' copies WebFlux");
         URL[] jars = {url("spring-webflux.jar"), url("spring-boot-webflux.jar"), url("spring-boot-http-codec.jar")};
         Thread thread = Thread.currentThread();
         ClassLoader original = thread.getContextClassLoader();

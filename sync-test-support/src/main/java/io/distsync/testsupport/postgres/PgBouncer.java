@@ -1,11 +1,11 @@
 package io.distsync.testsupport.postgres;
 
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.Machine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Assumptions;
 
 /** An installed PgBouncer in transaction mode, in front of all databases of a server. */
 public final class PgBouncer implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class PgBouncer implements AutoCloseable {
                 .map(directory -> directory.resolve("pgbouncer"))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseGet(() -> Assumptions.abort("pgbouncer is not installed"));
+                .orElseThrow(() -> Machine.lacks("pgbouncer is not installed"));
         PgBouncer bouncer = new PgBouncer();
         try {
             bouncer.launch(program, server.port(), String.join("\n", options));

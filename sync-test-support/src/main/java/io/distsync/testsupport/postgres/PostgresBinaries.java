@@ -1,6 +1,7 @@
 package io.distsync.testsupport.postgres;
 
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.Machine;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 import org.tukaani.xz.XZInputStream;
 
 /**
@@ -73,7 +73,7 @@ record PostgresBinaries(Path bin, String version) {
                         .orElse(this)
                         .bin
                         .resolve(name);
-        Assumptions.assumeTrue(Files.isExecutable(program), () -> bin + " has no " + name + "; install PostgreSQL");
+        Machine.assume(Files.isExecutable(program), bin + " has no " + name + "; install PostgreSQL");
         return program;
     }
 

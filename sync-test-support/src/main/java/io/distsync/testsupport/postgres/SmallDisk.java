@@ -1,5 +1,6 @@
 package io.distsync.testsupport.postgres;
 
+import io.distsync.testsupport.tier.Machine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A small {@code tmpfs} in a private mount namespace. A process holds the namespace until its standard input closes, so
@@ -24,7 +24,7 @@ final class SmallDisk implements AutoCloseable {
 
     /** Mounts the disk, or skips the test where that is not permitted. */
     SmallDisk(Path mountPoint) {
-        Assumptions.assumeTrue(Programs.ROOT, "only root can mount a small disk");
+        Machine.assume(Programs.ROOT, "only root can mount a small disk");
         this.mountPoint = mountPoint;
         try {
             Files.createDirectory(mountPoint);
@@ -32,7 +32,7 @@ final class SmallDisk implements AutoCloseable {
                             List.of("sh", "-c", "exec unshare -m sh -c \"$0\" \"$1\"", MOUNT, "" + mountPoint))
                     .start();
             String reply = holder.inputReader().readLine();
-            Assumptions.assumeTrue("mounted".equals(reply), () -> "cannot mount a small disk: " + reply);
+            Machine.assume("mounted".equals(reply), "cannot mount a small disk: " + reply);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

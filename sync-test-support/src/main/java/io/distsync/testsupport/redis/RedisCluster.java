@@ -1,6 +1,7 @@
 package io.distsync.testsupport.redis;
 
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.Machine;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,11 @@ public final class RedisCluster implements AutoCloseable {
     /** Returns whether the servers support sharded pub/sub (7.0 and later), which the library requires in a cluster. */
     public boolean hasShardedChannels() {
         return !String.valueOf(masters.get(0).call("INFO", "server")).contains("redis_version:6.");
+    }
+
+    /** Skips the test on servers before 7.0, on which distsync does not support a cluster. */
+    public void assumeShardedChannels() {
+        Machine.assume(hasShardedChannels(), "Redis is older than 7.0");
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.distsync.boot.autoconfigure.backup;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -16,6 +15,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -221,7 +221,7 @@ class BackupEndpointTest {
     @Test
     @FullBuildTest
     void commandOfTheManualKeepsOnlyCompleteFiles() throws Exception {
-        assumeTrue(shell("curl --help all | grep -q remove-on-error") == 0, "curl 7.83 is installed");
+        Machine.assume(shell("curl --help all | grep -q remove-on-error") == 0, "curl 7.83 is missing");
         fill();
         start(OPEN);
         String curl = Repository.read("docs/operations/backup.md")

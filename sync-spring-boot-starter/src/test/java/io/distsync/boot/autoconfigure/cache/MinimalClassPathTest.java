@@ -1,10 +1,10 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -27,7 +27,7 @@ class MinimalClassPathTest {
 
     @BeforeEach
     void assumeJarExists() throws Exception {
-        assumeThat(IsolatedClassPath.isCorePackaged()).as("packaged").isTrue();
+        Machine.assume(IsolatedClassPath.isCorePackaged(), "the jar of the core is not built");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
-import org.junit.jupiter.api.Assumptions;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 
 @FullBuildTest
@@ -12,7 +11,7 @@ class RedisClusterSpringCacheTest extends SpringCacheConformance {
     @Override
     void start() {
         RedisCluster cluster = closeLater(RedisCluster.start(3, RedisServer.Durability.NONE));
-        Assumptions.assumeTrue(cluster.hasShardedChannels(), "Redis Cluster needs Redis 7");
+        cluster.assumeShardedChannels();
         addNodes(
                 10,
                 node -> node.register(DataRedisAutoConfiguration.class),

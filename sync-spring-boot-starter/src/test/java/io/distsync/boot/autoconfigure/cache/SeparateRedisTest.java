@@ -2,7 +2,6 @@ package io.distsync.boot.autoconfigure.cache;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -88,7 +87,7 @@ class SeparateRedisTest {
     @Test
     void shardedAddressServesTheCachesOnceTheLossIsAccepted() {
         try (RedisCluster cluster = RedisCluster.start(1, RedisServer.Durability.NONE)) {
-            assumeTrue(cluster.hasShardedChannels());
+            cluster.assumeShardedChannels();
             RedisServer shard = cluster.masters().get(0);
             ApplicationContextRunner runner = new ApplicationContextRunner()
                     .withConfiguration(

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -319,7 +318,7 @@ class RedisImportTest extends ConfigApplications {
     @FullBuildTest
     void importsFromACluster() {
         try (RedisCluster cluster = RedisCluster.start(3, RedisServer.Durability.NONE)) {
-            Assumptions.assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+            cluster.assumeShardedChannels();
             String nodes = "--spring.data.redis.cluster.nodes=127.0.0.1:"
                     + cluster.masters().get(0).port();
             start(on(Ports.free()), IMPORT, nodes).set("pool.max-connections=20");

@@ -3,13 +3,14 @@ package io.distsync.boot.autoconfigure.config;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import io.distsync.boot.autoconfigure.config.LogLevelsTest.SlowRebinder;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.Machine;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 
 /** Libraries such as Jasypt replace each property source with a wrapper that changes its values. */
+@SlowTest
 class WrappedSourcesTest extends ConfigApplications {
 
     /** Spring Boot 4.2 has removed this type. */
@@ -41,7 +43,7 @@ class WrappedSourcesTest extends ConfigApplications {
     static class WithJasypt {}
 
     static void assumeJasyptRuns() {
-        assumeTrue(ClassUtils.isPresent(NEEDED_BY_JASYPT, null), "Jasypt does not run on this Spring Boot");
+        Machine.assume(ClassUtils.isPresent(NEEDED_BY_JASYPT, null), "Jasypt does not run on this Spring Boot");
     }
 
     private SpringApplicationBuilder withJasypt() {

@@ -1,11 +1,11 @@
 package io.distsync.boot.autoconfigure.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.boot.autoconfigure.console.Visitor.Session;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.Closeable;
 import java.io.File;
@@ -189,7 +189,7 @@ class ConsoleDeploymentTest {
     }
 
     private static Stream<Path> withWebFlux(Stream<Path> jars) {
-        assumeTrue(Files.isDirectory(WEBFLUX), "the profile 'full' copies WebFlux");
+        Machine.assume(Files.isDirectory(WEBFLUX), "the profile 'full' copies WebFlux");
         return Stream.concat(
                 jars,
                 Stream.of("spring-webflux.jar", "spring-boot-webflux.jar", "spring-boot-http-codec.jar")

@@ -1,10 +1,10 @@
 package io.distsync.boot.autoconfigure.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class KotlinJobTest {
     @Test
     @DisplayName("J22: an attempt ends with its suspending function, and a time limit cancels the coroutine")
     void suspendingFunctionsAreAwaited() throws Exception {
-        assumeTrue(Files.isDirectory(JARS), "the profile 'full' copies Kotlin");
+        Machine.assume(Files.isDirectory(JARS), "the profile 'full' copies Kotlin");
         String classPath;
         try (Stream<Path> jars = Files.list(JARS)) {
             classPath = Stream.concat(Stream.of(directory, System.getProperty("java.class.path")), jars)

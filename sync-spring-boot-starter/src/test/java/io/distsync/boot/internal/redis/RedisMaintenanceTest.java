@@ -4,7 +4,6 @@ import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -20,6 +19,7 @@ import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,8 +137,8 @@ class RedisMaintenanceTest {
         try (Certificate expiring = Certificate.create();
                 Certificate renewed = Certificate.create();
                 RedisServer server = startServer(tls(port, expiring))) {
-            assumeFalse(
-                    String.valueOf(server.call("INFO", "server")).contains("redis_version:6."),
+            Machine.assume(
+                    !String.valueOf(server.call("INFO", "server")).contains("redis_version:6."),
                     "Redis 6.2 cannot replace a certificate and its key together");
             withBundleOf(expiring)
                     .withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + port)

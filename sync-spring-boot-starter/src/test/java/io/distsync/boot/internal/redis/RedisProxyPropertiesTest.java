@@ -1,7 +1,6 @@
 package io.distsync.boot.internal.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -27,7 +26,7 @@ class RedisProxyPropertiesTest {
     @Test
     void shardedAddressServesTheApplicationAndItsImportOnceTheLossIsAccepted() {
         try (RedisCluster cluster = RedisCluster.start(1, Durability.NONE)) {
-            assumeTrue(cluster.hasShardedChannels());
+            cluster.assumeShardedChannels();
             ApplicationContextRunner sharded = runner.withPropertyValues(
                     "spring.data.redis.url=" + cluster.masters().get(0).uri());
 

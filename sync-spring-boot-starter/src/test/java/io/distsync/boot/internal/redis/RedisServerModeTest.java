@@ -3,7 +3,6 @@ package io.distsync.boot.internal.redis;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -60,7 +59,6 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /** Tests Redis mode with real servers. The cases stay in one long class to share a server and the context setup. */
 @ServerTest
-@EssentialTest
 class RedisServerModeTest {
 
     private static RedisServer shared;
@@ -98,6 +96,7 @@ class RedisServerModeTest {
     }
 
     @Test
+    @EssentialTest
     void contextsShareStateAndReceiveChanges() {
         on(shared)
                 .run(one -> on(shared).run(other -> {
@@ -291,7 +290,7 @@ class RedisServerModeTest {
     @FullBuildTest
     void clusterKeepsTopicsOnAllItsNodes() {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE)) {
-            assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+            cluster.assumeShardedChannels();
             cluster.masters().forEach(node -> node.call("CONFIG", "SET", "requirepass", "secret"));
             ApplicationContextRunner runner = baseRunner.withPropertyValues(
                     "spring.data.redis.cluster.nodes=127.0.0.1:"

@@ -3,7 +3,6 @@ package io.distsync.backend.redis.internal.cache;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -265,7 +264,7 @@ class RedisCacheStoreTest {
     @Test
     void entriesSpreadOverAClusterAndFollowAMigratingSlot() {
         RedisCluster cluster = closeLater(RedisCluster.start(3, Durability.NONE));
-        assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
+        cluster.assumeShardedChannels();
         RedisClusterClient driver =
                 closeLater(RedisClusterClient.create(cluster.masters().get(0).uri()));
         RedisSyncBackend.Builder builder = RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", 0))
