@@ -27,6 +27,7 @@ import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.SyncJobs;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the recipes that have their own retry loops on a distant node, beside a nearby node that never pauses. */
+@SlowTest
 public class RecipeFairnessTest {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);

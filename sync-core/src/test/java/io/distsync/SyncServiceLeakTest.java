@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Opens and closes each kind of resource hundreds of times, and checks that no thread or object leaks. */
 @Timeout(120)
+@SlowTest
 class SyncServiceLeakTest {
 
     private static final Topic<Counter> TOPIC = Topic.of("leak", Counter.class).withInitial(() -> Counter.ZERO);

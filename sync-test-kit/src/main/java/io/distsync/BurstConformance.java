@@ -83,6 +83,7 @@ abstract class BurstConformance {
     @Test
     @DisplayName("F34: entries that expire together reach a slow listener as expiries")
     @Needs(STORE_TIME)
+    @Representative
     void entriesThatExpireTogetherArriveAsExpiries() {
         SyncService node = nodes().open();
         SyncMap<Counter> map = node.map(nodes().counters());

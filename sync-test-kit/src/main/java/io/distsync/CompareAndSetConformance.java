@@ -84,6 +84,7 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S8: a recreated state has a newer version, and a compare-and-set with the old version fails")
+    @Representative
     void noAbaAfterRecreation() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -203,6 +204,7 @@ abstract class CompareAndSetConformance {
     @Test
     @DisplayName("S11: an expiry is one change with its own revision, even without reads")
     @Needs(STORE_TIME)
+    @Representative
     void expiryIsOneChange() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -257,6 +259,7 @@ abstract class CompareAndSetConformance {
 
     @Test
     @DisplayName("S34: a fenced update with an older token fails with StaleTokenException and changes nothing")
+    @Representative
     void fencedUpdateRejectsAnOlderToken() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();

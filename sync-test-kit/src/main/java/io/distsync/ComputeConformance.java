@@ -28,6 +28,7 @@ abstract class ComputeConformance {
 
     @Test
     @DisplayName("S41: compute creates, changes, leaves and removes an entry, and never sees the initial value")
+    @Representative
     void computeHasFourOutcomes() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
 

@@ -30,6 +30,7 @@ abstract class DeliveryConformance {
 
     @Test
     @DisplayName("F21: the changes of one commit are published together")
+    @Representative
     void commitIsPublishedTogether() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
@@ -111,6 +112,7 @@ abstract class DeliveryConformance {
 
     @Test
     @DisplayName("API: a new listener first receives the current state, if there is one")
+    @Representative
     void newListenerReceivesTheCurrentState() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

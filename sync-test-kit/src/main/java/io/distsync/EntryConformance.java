@@ -152,6 +152,7 @@ abstract class EntryConformance {
 
     @Test
     @DisplayName("F24: a handle on an entry follows only that entry, and shows this node's writes immediately")
+    @Representative
     void handleFollowsOneEntry() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         DistributedSync<Counter> handle = join(map.syncAsync("mine"));

@@ -131,6 +131,7 @@ abstract class FairnessConformance {
     @DisplayName(
             "S39: the others proceed after a second if a node pauses in its turn, and its late commit overwrites nothing")
     @Needs(STORE_TIME)
+    @Representative
     void pausedHolder() {
         Topic<Counter> topic = nodes().counters();
         SyncService paused = nodes().open();

@@ -31,6 +31,7 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F1: a listener added during continuous writes receives every change after its first callback")
+    @Representative
     void listenerAddedDuringWritesSeesNoGap() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();
@@ -70,6 +71,7 @@ abstract class FeedConformance {
     @Test
     @DisplayName("F2: after a reconnect, the missed changes arrive in order")
     @Needs(CONNECTION)
+    @Representative
     void missedChangesArriveAfterReconnect() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -94,6 +96,7 @@ abstract class FeedConformance {
     @Test
     @DisplayName("F3: a listener receives one reset if the log was trimmed during a disconnect, then later changes")
     @Needs(CONNECTION)
+    @Representative
     void trimDuringDisconnectCausesOneReset() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));

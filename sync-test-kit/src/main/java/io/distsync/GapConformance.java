@@ -102,6 +102,7 @@ abstract class GapConformance {
     @Test
     @DisplayName(
             "F35: after a later gap, a resumed lambda learns of an entry from before its position that has vanished")
+    @Representative
     void resumedLambdaLearnsOfEarlierEntriesThatVanish() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(256));
         SyncMap<Counter> map = node.map(withShortLog());

@@ -59,6 +59,7 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: a handle reflects the writes of other nodes")
+    @Representative
     void reflectsWritesOfOtherNodes() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();
@@ -79,6 +80,7 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: every handle of a node reflects the node's write as soon as the call returns")
+    @Representative
     void readsItsOwnWrites() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();

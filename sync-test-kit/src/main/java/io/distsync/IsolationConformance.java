@@ -104,6 +104,7 @@ abstract class IsolationConformance {
 
     @Test
     @DisplayName("S36: a function can add to a list, even if this node has written it as List.of")
+    @Representative
     void functionCanChangeAListThatWasWrittenAsImmutable() {
         Topic<Cart> topic = Topic.of(nodes().newName(), Cart.class);
         SyncService node = nodes().open();

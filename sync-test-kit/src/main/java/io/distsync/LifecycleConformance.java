@@ -102,6 +102,7 @@ abstract class LifecycleConformance {
 
     @Test
     @DisplayName("API: close waits for pending operations")
+    @Representative
     void closeWaitsForOperations() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

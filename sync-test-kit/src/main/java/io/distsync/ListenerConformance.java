@@ -20,6 +20,7 @@ abstract class ListenerConformance {
 
     @Test
     @DisplayName("F7: a listener that throws an exception or an Error still receives every later change")
+    @Representative
     void throwingListenerReceivesLaterChanges() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

@@ -30,6 +30,7 @@ abstract class MapConformance {
 
     @Test
     @DisplayName("S1: two nodes that update several entries of one topic lose no update")
+    @Representative
     void entriesAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
@@ -213,6 +214,7 @@ abstract class MapConformance {
 
     @Test
     @DisplayName("API: a commit of several entries is atomic and reports the outcome of each mutation")
+    @Representative
     void commitIsAllOrNothing() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

@@ -53,6 +53,7 @@ abstract class MapFeedConformance {
 
     @Test
     @DisplayName("API: a log subscription delivers every change from the start or after a given position")
+    @Representative
     void logSubscriptionDeliversEveryChange() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

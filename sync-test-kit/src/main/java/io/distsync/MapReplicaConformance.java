@@ -174,6 +174,7 @@ abstract class MapReplicaConformance {
 
     @Test
     @DisplayName("API: a listener of a replica receives a snapshot and then every change")
+    @Representative
     void replicaListenerReceivesSnapshotThenChanges() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();

@@ -26,6 +26,7 @@ abstract class OverflowConformance {
 
     @Test
     @DisplayName("F9: a listener that overflows its buffer receives one reset for the skipped range, then resumes")
+    @Representative
     void overflowCausesOneReset() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(SMALL_BUFFER));
         Topic<Counter> topic = nodes().counters();

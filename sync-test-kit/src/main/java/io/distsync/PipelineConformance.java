@@ -24,6 +24,7 @@ abstract class PipelineConformance {
 
     @Test
     @DisplayName("S25: batched updates apply in submission order, and each caller receives its own result")
+    @Representative
     void combinedUpdatesKeepTheirOrder() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

@@ -36,6 +36,7 @@ abstract class PreviousValueConformance {
 
     @Test
     @DisplayName("F40: each change carries the value that it replaces, also within one commit")
+    @Representative
     void eachChangeCarriesTheValueThatItReplaces() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         map.put("a", Counter.of(1));

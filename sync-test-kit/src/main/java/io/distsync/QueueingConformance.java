@@ -79,6 +79,7 @@ abstract class QueueingConformance {
 
     @Test
     @DisplayName("API: an operation that is cancelled in the queue is never applied")
+    @Representative
     void cancelledOperationIsNeverApplied() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

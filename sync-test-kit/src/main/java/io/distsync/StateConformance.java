@@ -42,6 +42,7 @@ abstract class StateConformance {
 
     @Test
     @DisplayName("S1: two nodes that update one key lose no update")
+    @Representative
     void twoNodesAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
@@ -228,6 +229,7 @@ abstract class StateConformance {
 
     @Test
     @DisplayName("API: fetchLatest sees every acknowledged write of every node")
+    @Representative
     void fetchIsLinearizable() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();

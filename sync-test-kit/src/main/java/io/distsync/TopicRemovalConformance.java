@@ -91,6 +91,7 @@ abstract class TopicRemovalConformance {
 
     @Test
     @DisplayName("S37: a current listener receives the removal of a state as a deletion")
+    @Representative
     void listenerReceivesADeletion() {
         node.send(topic, Counter.of(1));
         Recorder<Counter> listener = new Recorder<>();

@@ -26,6 +26,7 @@ abstract class TracingConformance {
 
     @Test
     @DisplayName("F25: a listener on another node receives a change with the trace headers of the call")
+    @Representative
     void headersReachListeners() {
         TracingRecorder calls = new TracingRecorder();
         TracingRecorder deliveries = new TracingRecorder();

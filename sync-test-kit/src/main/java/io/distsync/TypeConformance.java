@@ -29,6 +29,7 @@ abstract class TypeConformance {
     @Test
     @DisplayName("API: an update keeps properties that only newer versions of the type have")
     @Needs(SERIALIZES)
+    @Representative
     void unknownPropertiesSurvive() {
         String name = name();
         Topic<OldSettings> before = Topic.of(name, OldSettings.class).withInitial(() -> new OldSettings(0, null));

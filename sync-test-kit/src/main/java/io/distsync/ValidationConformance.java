@@ -26,6 +26,7 @@ abstract class ValidationConformance {
     @Test
     @DisplayName("S15: an oversized payload is rejected before any I/O with an exception that names the limit")
     @Needs(SERIALIZES)
+    @Representative
     void oversizedPayloadIsRejected() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();

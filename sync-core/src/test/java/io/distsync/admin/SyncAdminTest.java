@@ -11,6 +11,7 @@ import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.text.TopicName;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class SyncAdminTest {
 
     private static final Action DELETE = new Action("topics", "cart", "delete", "", "1", Map.of());

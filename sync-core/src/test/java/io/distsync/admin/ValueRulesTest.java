@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.Topic;
 import io.distsync.codec.JacksonCodec;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edit stores what the operator has written, or is refused. */
+@SlowTest
 class ValueRulesTest {
 
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)

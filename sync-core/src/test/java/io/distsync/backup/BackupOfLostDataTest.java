@@ -13,6 +13,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TimedPage;
 import io.distsync.backend.TopicDetails;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SlowTest
 class BackupOfLostDataTest extends BackupTestBase {
 
     @ParameterizedTest(name = "{0} later commits")

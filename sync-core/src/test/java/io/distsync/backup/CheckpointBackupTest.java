@@ -14,6 +14,7 @@ import io.distsync.event.Accounts;
 import io.distsync.event.Expected;
 import io.distsync.event.FailurePolicy;
 import io.distsync.event.Projection;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Changes projections and their event store between the copies of their topics. */
+@SlowTest
 class CheckpointBackupTest extends BackupTestBase {
 
     private static final String EVENTS = "events:accounts";

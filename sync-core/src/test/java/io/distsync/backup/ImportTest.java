@@ -16,6 +16,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("K17: an import lowers no counter or fence, and overwrites only with consent")
+@SlowTest
 class ImportTest extends BackupTestBase {
 
     private static final String ID = "store.backup";

@@ -20,6 +20,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Brings values back while the application writes between each read of an action and its commit. */
+@SlowTest
 class LiveRecoveryTest extends BackupTestBase {
 
     private static final String ID = "store.backup";

@@ -24,6 +24,7 @@ import io.distsync.cache.internal.key.KeyId;
 import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the ids of generated keys with their {@code equals}, and with the ids of release 7b9415ca. */
+@SlowTest
 class KeyEqualityTest {
 
     /** Keys whose ids have always agreed with equals. */

@@ -3,6 +3,7 @@ package io.distsync.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.cache.KeyIndex.Keyed;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SlowTest
 class KeyIndexTest {
 
     private final KeyIndex<Keyed> index = new KeyIndex<>();

@@ -10,6 +10,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.cache.CacheLookup.Miss;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Watch;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks arguments, and the rules that need an exact clock or an exact order of replies. */
+@SlowTest
 class SyncCachesTest {
 
     private static final CacheOptions DEFAULTS = CacheOptions.defaults();

@@ -11,6 +11,7 @@ import io.distsync.codec.GeneratedTypes.Node;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the codec with a model, for random types and values. */
+@SlowTest
 class GeneratedTypesTest {
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that any stored bytes either decode to a value of the type or cause the documented exception, never another
  * throwable.
  */
+@SlowTest
 class HostileJsonTest {
 
     record Tree(String name, long size, List<Tree> children, Object anything) {}

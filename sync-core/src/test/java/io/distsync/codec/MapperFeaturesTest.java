@@ -15,6 +15,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.tier.SlowTest;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests that the features and the default inclusion of an application's mapper change no stored value. */
+@SlowTest
 class MapperFeaturesTest {
 
     private static final Access INITIAL = new Access(List.of("*"), "anyone", true);

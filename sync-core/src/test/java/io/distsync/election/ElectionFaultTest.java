@@ -19,6 +19,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests elections with lost replies, missed changes and rejected writes, and counts their commits. */
 @Timeout(60)
+@SlowTest
 class ElectionFaultTest {
 
     private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofSeconds(1));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests candidates in a process that cannot create callback threads. */
 @Timeout(60)
+@SlowTest
 class ThreadExhaustionTest {
 
     private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofSeconds(1));

@@ -17,6 +17,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.lang.reflect.Proxy;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests event handlers with a clock that jumps, and with a store that the test makes unavailable. */
 @Timeout(60)
+@SlowTest
 class EventHandlerTest {
 
     private final AtomicLong jumpedMillis = new AtomicLong();

@@ -18,6 +18,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.internal.format.Origin;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Lets another node act between any two calls that one node makes to the store. */
+@SlowTest
 class EventRacesTest {
 
     private static final Decider<Long, Long, Event> WITH_SNAPSHOTS =

@@ -15,6 +15,7 @@ import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random appends, erasures, trims and reads with a list, across the boundaries of chunks and pages. */
+@SlowTest
 class EventStoreModelTest {
 
     private final CommitGate gate = new CommitGate();

@@ -20,6 +20,7 @@ import io.distsync.event.internal.read.Inbox;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how readers at the end of an event store share the reads of their node. */
+@SlowTest
 class InboxTest {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);

@@ -11,6 +11,7 @@ import io.distsync.ServiceFixture;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.event.ProjectionStatus.State;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the back-off of projections. No delay ends unless the test advances the time. */
+@SlowTest
 class ProjectionRetryTest extends ProjectionTestBase {
 
     private final VirtualTime time = new VirtualTime();

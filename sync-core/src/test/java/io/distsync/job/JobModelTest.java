@@ -9,6 +9,7 @@ import io.distsync.job.JobLedger.Account;
 import io.distsync.simulation.ClusterFault;
 import io.distsync.simulation.Fault;
 import io.distsync.simulation.Simulation;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Three nodes run a job each second in a {@link Simulation} whose 200 faults aim at the phases of an attempt. {@link JobLedger} checks each call and each commit. The
  * properties {@code sync.test.seed} and {@code sync.test.jobs.seeds} set the first seed and the number of seeds.
  */
+@SlowTest
 class JobModelTest {
 
     private static final int FAULTS = 200;

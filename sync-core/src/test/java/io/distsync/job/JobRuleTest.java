@@ -19,6 +19,7 @@ import io.distsync.job.StoredJobEntry.Progress;
 import io.distsync.job.StoredJobEntry.Run;
 import io.distsync.job.StoredJobEntry.State;
 import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@SlowTest
 class JobRuleTest {
 
     private static final long T = 1_700_000_000_000L;

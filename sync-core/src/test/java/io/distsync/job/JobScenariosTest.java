@@ -16,6 +16,7 @@ import io.distsync.job.JobLedger.Call;
 import io.distsync.simulation.ClusterFault;
 import io.distsync.simulation.SimulatedNode;
 import io.distsync.simulation.Simulation;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Single situations of a cluster, in virtual time. {@link JobLedger} also checks the general guarantees in each of them. */
+@SlowTest
 class JobScenariosTest {
 
     /** The time for a few messages. */

@@ -15,6 +15,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests late, repeated and lost replies, and callbacks that block. */
 @Timeout(60)
+@SlowTest
 class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
     LockRepliesTest() {

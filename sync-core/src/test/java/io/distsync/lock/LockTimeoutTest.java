@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests calls that end before the store replies. */
 @Timeout(60)
+@SlowTest
 class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
 
     LockTimeoutTest() {

@@ -14,6 +14,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphore;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * store calls measures the wake-ups. The leases outlast the test, so timers cause no calls.
  */
 @Timeout(120)
+@SlowTest
 class LockWakeUpsTest {
 
     private static final Duration LONG = Duration.ofHours(1);

@@ -9,6 +9,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the TCP and HTTP checks on loopback sockets, and the timing of periodic checks. */
 @Timeout(60)
+@SlowTest
 class HealthCheckTest {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);

@@ -19,6 +19,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests registrations with lost replies, delayed replies and rejected writes. */
 @Timeout(60)
+@SlowTest
 class RegistrationFaultTest {
 
     private static final ServiceInstance INSTANCE =

@@ -6,6 +6,7 @@ import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.testsupport.FieldShapes;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.File;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the stored formats that depend on the order of a class's fields with those of each release. */
+@SlowTest
 class FieldOrderReleaseTest {
 
     static List<Release> releasesWithCaches() {

@@ -11,6 +11,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a store that stops replying in the middle of a request. */
 @Timeout(60)
+@SlowTest
 class PermitRepliesTest {
 
     private static final Duration LEASE = Duration.ofDays(1);

@@ -7,6 +7,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.shard.AssignmentRule.Proposal;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@SlowTest
 class AssignmentRuleTest {
 
     /** The expected values come from the reference implementation of xxHash. */

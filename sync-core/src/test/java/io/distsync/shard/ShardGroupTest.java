@@ -14,6 +14,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the behaviour of a member that does not depend on the backend. */
+@SlowTest
 class ShardGroupTest extends ShardTestBase {
 
     @Override

@@ -1,9 +1,7 @@
 package io.distsync.backend.faults;
 
-import io.distsync.testsupport.tier.EssentialTest;
 import io.distsync.testsupport.tier.ServerTest;
 
 /** Runs the fault scenarios in Redis mode. */
 @ServerTest
-@EssentialTest
 class RedisFaultsTest extends RedisFaultScenarios {}

@@ -13,7 +13,7 @@ import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
-import io.distsync.testsupport.tier.EssentialTest;
+import io.distsync.testsupport.tier.SampledTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import java.util.List;
@@ -37,7 +37,7 @@ class KafkaConformanceTest extends SyncTestKit {
     }
 
     @Nested
-    @EssentialTest
+    @SampledTest
     class Service extends SyncTestKit.Service {}
 
     @Nested

@@ -2,7 +2,7 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.postgres.PostgresServer;
-import io.distsync.testsupport.tier.EssentialTest;
+import io.distsync.testsupport.tier.SampledTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.Nested;
@@ -22,6 +22,6 @@ class PostgresConformanceTest extends PostgresKit {
     }
 
     @Nested
-    @EssentialTest
+    @SampledTest
     class Service extends SyncTestKit.Service {}
 }

@@ -8,6 +8,7 @@ import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.test.AutoConfigureSync;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SpringBootTest(classes = InMemorySyncTransactionsTest.Application.class, properties = "sync.mode=jdbc")
 @AutoConfigureSync
 @ImportAutoConfiguration({DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class})
+@SlowTest
 class InMemorySyncTransactionsTest {
 
     @SyncTopic("trail")

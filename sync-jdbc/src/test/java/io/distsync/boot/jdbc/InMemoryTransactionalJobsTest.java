@@ -9,6 +9,7 @@ import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.job.JobOutcome;
 import io.distsync.job.JobRecord;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Runs a transactional job on H2, with and without the store of a test. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class InMemoryTransactionalJobsTest {
 
     @EnableTransactionManagement

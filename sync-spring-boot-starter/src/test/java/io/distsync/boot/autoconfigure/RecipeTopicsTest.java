@@ -26,6 +26,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -46,6 +47,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests how traces, meters, the test store and the warning about {@code sync.mode} treat each recipe's topics. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class RecipeTopicsTest {
 
     /** Stands for a recipe outside this repository. */

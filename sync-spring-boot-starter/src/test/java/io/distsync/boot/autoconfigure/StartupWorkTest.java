@@ -18,6 +18,7 @@ import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
 import io.distsync.election.SyncElections;
 import io.distsync.job.SyncJobs;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.util.ClassUtils;
 
 /** Limits the work at the start of an application that uses no recipe. */
+@SlowTest
 class StartupWorkTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

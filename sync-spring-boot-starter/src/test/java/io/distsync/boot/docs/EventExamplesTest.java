@@ -27,6 +27,7 @@ import io.distsync.event.SqlReadModel;
 import io.distsync.lease.Fence;
 import io.distsync.lock.SyncLocks;
 import io.distsync.shard.ShardOptions;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.time.Duration;
@@ -50,6 +51,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 
 /** Runs the examples of events.md, projections.md and event-handlers.md in docs/recipes. */
 @Timeout(60)
+@SlowTest
 class EventExamplesTest {
 
     @AutoClose

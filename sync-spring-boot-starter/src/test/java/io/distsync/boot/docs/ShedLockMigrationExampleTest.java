@@ -10,6 +10,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
@@ -20,6 +21,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Runs the example of docs/operations/migration.md that keeps the lock of ShedLock. */
+@SlowTest
 class ShedLockMigrationExampleTest {
 
     @AutoClose

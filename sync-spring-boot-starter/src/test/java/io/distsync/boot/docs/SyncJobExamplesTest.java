@@ -15,6 +15,7 @@ import io.distsync.job.JobOptions;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobRun;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Runs the examples of {@link SyncJob} in docs/recipes/jobs.md. */
+@SlowTest
 class SyncJobExamplesTest {
 
     @AutoClose

@@ -9,6 +9,7 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncLocked;
 import io.distsync.job.JobRecord;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Runs jobs under the test clock whose methods keep the lock of old nodes. */
+@SlowTest
 class LockedTestJobsTest {
 
     private final ApplicationContextRunner runner =

@@ -16,6 +16,7 @@ import io.distsync.job.JobSchedule;
 import io.distsync.job.JobStatus;
 import io.distsync.job.JobTask;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,6 +42,7 @@ import org.springframework.test.context.TestContextManager;
         properties = "sync.shards.groups.tenants.count=3")
 @AutoConfigureSync
 @DirtiesContext
+@SlowTest
 class SyncTestJobsTest {
 
     private static final Instant NOON = Instant.parse("2020-01-01T12:00:00Z");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.cache.CacheLookup;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Mono;
 
 /** Tests cached methods that run on another thread than their caller. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class LoaderContextTest {
 
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "none");

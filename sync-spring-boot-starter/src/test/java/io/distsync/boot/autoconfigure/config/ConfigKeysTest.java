@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 
 /** Tests which keys a writer accepts. */
+@SlowTest
 class ConfigKeysTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -9,6 +9,7 @@ import io.distsync.boot.autoconfigure.StatusSection.Report;
 import io.distsync.boot.internal.config.endpoint.ConfigSection;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.SlowTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class DocumentLossTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -11,11 +11,13 @@ import io.distsync.job.JobOutcome;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
+@SlowTest
 class LiveScheduleTest extends ConfigApplications {
 
     @ImportAutoConfiguration(SyncJobsAutoConfiguration.class)

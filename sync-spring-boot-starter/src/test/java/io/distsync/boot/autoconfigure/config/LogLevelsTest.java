@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -18,6 +19,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.event.EventListener;
 
+@SlowTest
 class LogLevelsTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

@@ -7,12 +7,14 @@ import io.distsync.boot.autoconfigure.config.ContainerBeansTest.RemoteConfigurat
 import io.distsync.boot.internal.config.importing.StartupValidator;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class UnboundKeysTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";

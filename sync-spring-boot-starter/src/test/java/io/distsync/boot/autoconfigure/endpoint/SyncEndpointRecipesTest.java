@@ -25,6 +25,7 @@ import io.distsync.registry.balance.Balancer;
 import io.distsync.registry.balance.LoadBalancer;
 import io.distsync.registry.balance.OutlierOptions;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +46,7 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests how the endpoint reports locks, semaphores, elections and services. */
+@SlowTest
 class SyncEndpointRecipesTest {
 
     private final ControllableBackend backend = new ControllableBackend();

@@ -23,6 +23,7 @@ import io.distsync.event.MapReadModel;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionOptions;
 import io.distsync.event.ProjectionStatus.State;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -48,6 +49,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Mono;
 
+@SlowTest
 class EventHandlerBeanTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

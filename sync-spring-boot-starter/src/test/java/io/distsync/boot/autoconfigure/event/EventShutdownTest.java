@@ -20,6 +20,7 @@ import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.event.RecordedEvent;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,7 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 
 /** Stops and closes an application while its projections and subscriptions run. */
 @Timeout(60)
+@SlowTest
 class EventShutdownTest {
 
     /** Exceeds the bound, so that the timeout of a phase cannot end a wait. */

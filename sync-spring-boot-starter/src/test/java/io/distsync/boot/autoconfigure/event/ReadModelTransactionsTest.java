@@ -17,6 +17,7 @@ import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.SqlReadModel;
+import io.distsync.testsupport.tier.SlowTest;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,7 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Projects a batch with one failing event, so each write outside the checkpoint's transaction leaves a duplicate row. */
+@SlowTest
 class ReadModelTransactionsTest {
 
     private final DataSource database = database();

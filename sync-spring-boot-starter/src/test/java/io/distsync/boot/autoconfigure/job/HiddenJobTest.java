@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.job.JobStatus;
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 
 /** Jobs that the declared type of a lazy bean does not show. */
+@SlowTest
 class HiddenJobTest {
 
     @AutoClose

@@ -10,6 +10,7 @@ import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
 import io.distsync.job.JobStatus.State;
 import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
+@SlowTest
 class JobMetersTest {
 
     private static final int MAX_JOBS = 2;

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.verify;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.job.JobOutcome;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -33,6 +34,7 @@ import org.springframework.transaction.interceptor.TransactionAttributeSourceAdv
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /** Jobs behind proxies that a post-processor of the application creates, and that the starter cannot join. */
+@SlowTest
 class ProxiedJobTest {
 
     @AutoClose

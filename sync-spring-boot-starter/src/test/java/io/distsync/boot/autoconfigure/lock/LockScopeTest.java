@@ -5,8 +5,10 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 import io.distsync.lock.LockGrant;
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.Test;
 
+@SlowTest
 class LockScopeTest {
 
     @Test

@@ -12,6 +12,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.lease.FencingToken;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests how locked methods interact with transactions and retries. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class LocksAndTransactionsTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()

@@ -7,6 +7,7 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Tests that exactly one of three applications acquires a lock without waiting, even if the store responds slowly. */
+@SlowTest
 class LocksOnSlowStoreTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

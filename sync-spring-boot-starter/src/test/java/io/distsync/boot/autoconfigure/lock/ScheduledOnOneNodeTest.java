@@ -11,6 +11,7 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +29,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  * Tests two applications that schedule the same jobs on one store. They use Spring Boot's scheduler, which waits for a
  * running job at shutdown. Otherwise the job's lock would stay busy until its lease expires.
  */
+@SlowTest
 class ScheduledOnOneNodeTest {
 
     private final Runs runs = new Runs();

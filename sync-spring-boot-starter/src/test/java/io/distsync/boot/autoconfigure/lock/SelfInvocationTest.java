@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class SelfInvocationTest {
 
     static class Shipping implements Consumer<String> {

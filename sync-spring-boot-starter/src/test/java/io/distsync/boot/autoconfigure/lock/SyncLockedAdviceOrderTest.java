@@ -10,6 +10,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Tests the order of the lock relative to transactions, retries and asynchronous execution. */
+@SlowTest
 class SyncLockedAdviceOrderTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()

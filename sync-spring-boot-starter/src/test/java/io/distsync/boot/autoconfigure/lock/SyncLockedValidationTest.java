@@ -7,6 +7,7 @@ import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Mono;
 
 /** Tests which {@link SyncLocked} declarations are accepted at startup. */
+@SlowTest
 class SyncLockedValidationTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()

@@ -23,6 +23,7 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.testsupport.tier.SlowTest;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -39,6 +40,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class RecipeMetersTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();

@@ -8,6 +8,7 @@ import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
+import io.distsync.testsupport.tier.SlowTest;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Tests the conditions and the settings that fail before a member starts. */
+@SlowTest
 class SyncRaftAutoConfigurationTest {
 
     @TempDir

@@ -19,6 +19,7 @@ import io.distsync.boot.internal.cache.ValueGraphs.Difficulty;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.SlowTest;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Modifier;
 import java.time.DayOfWeek;
@@ -43,6 +44,7 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** Checks that a value either decodes to one that behaves like it, or is not shared. */
+@SlowTest
 class ExactCacheValuesTest {
 
     private static final List<Class<?>> FIELD_TYPES =

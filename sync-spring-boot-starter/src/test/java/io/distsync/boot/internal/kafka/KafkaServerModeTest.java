@@ -75,7 +75,6 @@ import org.springframework.context.annotation.Configuration;
  */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
-@EssentialTest
 class KafkaServerModeTest {
 
     private static final String LOGIN =
@@ -141,6 +140,7 @@ class KafkaServerModeTest {
     }
 
     @Test
+    @EssentialTest
     void contextsShareTheStateAndBroadcastItsChanges() {
         ApplicationContextRunner runner =
                 on(kafka).withPropertyValues("sync.prefix=shared:", "sync.kafka.topics=app_state");

@@ -18,6 +18,7 @@ import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.time.TimeSource;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -54,6 +55,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests the scheduled calls of a node that starts while its predecessor still has all shards and the leadership. */
+@SlowTest
 class MissedCallsTest {
 
     private static final List<Integer> ALL_SHARDS = List.of(0, 1, 2, 3, 4, 5, 6, 7);
