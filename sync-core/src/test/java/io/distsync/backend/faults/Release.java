@@ -16,17 +16,16 @@ import java.util.stream.Stream;
 public record Release(String name) {
 
     /** The names of the published releases, oldest first. */
-    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0");
+    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0", "0.4.0");
 
     private static final Release CURRENT = new Release("current");
-
-    private static final String STARTER_TYPE = "io.distsync.boot.SyncListener";
 
     /** A module whose jar belongs to a release. */
     public enum Library {
         CORE("sync-core", "io.distsync.SyncService"),
         RAFT("sync-raft", "io.distsync.backend.raft.RaftSyncBackend"),
-        JDBC("sync-jdbc", "io.distsync.backend.jdbc.JdbcSyncBackend");
+        JDBC("sync-jdbc", "io.distsync.backend.jdbc.JdbcSyncBackend"),
+        STARTER("sync-spring-boot-starter", "io.distsync.boot.SyncListener");
 
         private final String module;
         private final String mainType;
@@ -97,7 +96,7 @@ public record Release(String name) {
      */
     public String classPath() {
         List<Path> omitted =
-                equals(CURRENT) ? List.of() : sourceOf(STARTER_TYPE).stream().toList();
+                equals(CURRENT) ? List.of() : Library.STARTER.loadedFrom().stream().toList();
         Map<Path, Path> replacements = new HashMap<>();
         for (Library library : Library.values()) {
             library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));
