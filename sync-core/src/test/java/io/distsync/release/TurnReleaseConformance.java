@@ -2,15 +2,11 @@ package io.distsync.release;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.backend.Turns;
-import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Store;
-import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -18,62 +14,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a published release and this build wait in the same queue for their turns. */
-@ServerTest
-@ParameterizedClass(name = "release {0}")
-@MethodSource("releases")
-@TestInstance(Lifecycle.PER_CLASS)
-abstract class TurnReleaseConformance {
-
-    private final Store.Kind mode;
-
-    @Parameter
-    Release release;
-
-    private Store servers;
-    private Processes processes;
-    private Node published;
-    private Node current;
+abstract class TurnReleaseConformance extends TwoNodes {
 
     TurnReleaseConformance(Store.Kind mode) {
-        this.mode = mode;
+        super(mode);
     }
 
-    static List<Release> releases() {
+    @Override
+    List<Release> releases() {
         return Release.since("0.3.0", Library.CORE);
-    }
-
-    @BeforeParameterizedClassInvocation
-    void start() {
-        servers = mode.start(Durability.NONE);
-        processes = new Processes();
-        published = NodeProcess.launch(processes, release, servers.arguments());
-        // The published release connects first, so it creates the tables of a database.
-        eventually().untilAsserted(() -> published.head("probe"));
-        current = NodeProcess.launch(processes, Release.current(), servers.arguments());
-        eventually().untilAsserted(() -> current.head("probe"));
-    }
-
-    @AfterParameterizedClassInvocation
-    void stop() {
-        processes.close();
-        servers.close();
-    }
-
-    Stream<Arguments> directions() {
-        return Stream.of(Arguments.of(published, current), Arguments.of(current, published));
     }
 
     @ParameterizedTest
@@ -136,18 +90,9 @@ abstract class TurnReleaseConformance {
                         () -> assertThat(published.receivedValues("contended")).isEqualTo(all));
     }
 
-    /** Runs a scenario on a new state. A run in which a place may have expired proves nothing, and is repeated. */
+    /** Runs a scenario on a new state, before one of its places can expire. */
     private void beforeAnyExpiry(Consumer<String> scenario) {
-        eventually().until(() -> {
-            String state = newState();
-            long deadline = System.nanoTime() + Turns.PLACE_LIFETIME.toNanos();
-            Throwable failure = catchThrowable(() -> scenario.accept(state));
-            boolean inTime = System.nanoTime() - deadline < 0;
-            if (inTime && failure != null) {
-                throw new AssertionError(failure);
-            }
-            return inTime;
-        });
+        within(Turns.PLACE_LIFETIME, () -> scenario.accept(newState()));
     }
 
     /** Creates a state with the value 1. */

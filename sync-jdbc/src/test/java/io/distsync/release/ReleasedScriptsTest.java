@@ -27,7 +27,7 @@ class ReleasedScriptsTest {
             List<? extends ZipEntry> scripts = jar.stream()
                     .filter(entry -> entry.getName().matches(".*/(V1__distsync|distsync-layout-\\d+)\\.sql"))
                     .toList();
-            assertThat(scripts).hasSizeGreaterThanOrEqualTo(release.isAtLeast("0.3.0") ? 2 : 1);
+            assertThat(scripts).hasSizeGreaterThanOrEqualTo(layoutOf(release));
             for (ZipEntry script : scripts) {
                 try (InputStream released = jar.getInputStream(script);
                         InputStream current = JdbcSyncBackend.class.getResourceAsStream("/" + script.getName())) {
@@ -37,5 +37,9 @@ class ReleasedScriptsTest {
                 }
             }
         }
+    }
+
+    private static int layoutOf(Release release) {
+        return release.isAtLeast("0.4.0") ? 3 : release.isAtLeast("0.3.0") ? 2 : 1;
     }
 }

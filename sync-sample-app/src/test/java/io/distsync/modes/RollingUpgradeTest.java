@@ -46,7 +46,7 @@ import org.springframework.core.io.ClassPathResource;
 @FullBuildTest
 class RollingUpgradeTest {
 
-    private static final String PREVIOUS = "0.3.0";
+    private static final String PREVIOUS = "0.4.0";
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -69,12 +69,19 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "2"));
+        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "3"));
+    }
+
+    /** The nodes of this release create a PostgreSQL database with layout 2. */
+    @ParameterizedTest
+    @EnumSource(Store.Mode.class)
+    void clusterOfTheReleaseWithLayoutTwoKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
+        run(mode, "0.3.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "2"));
     }
 
     @Test
     void scriptMigratesTheTablesUnderNodesOfBothReleases() throws IOException {
-        run(Store.Mode.JDBC, PREVIOUS, UpgradeMap.LARGE, store -> {
+        run(Store.Mode.JDBC, "0.3.0", UpgradeMap.LARGE, store -> {
             options.add("--keep-layout");
             replaceOldest(store, CURRENT);
             assertThat(layout(store)).isEqualTo("2");
@@ -121,7 +128,7 @@ class RollingUpgradeTest {
         awaitWork(running);
     }
 
-    /** In PostgreSQL mode, the first new node migrates the tables. */
+    /** In PostgreSQL mode, the first new node migrates tables of an earlier layout. */
     private void upgradeFirstNode(Store store, Store.Mode mode, String publishedLayout) throws IOException {
         if (mode == Store.Mode.JDBC) {
             assertThat(layout(store)).isEqualTo(publishedLayout);

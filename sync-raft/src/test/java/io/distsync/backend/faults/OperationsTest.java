@@ -45,6 +45,7 @@ class OperationsTest {
             rollingUpdateFrom(new Release("0.1.0")),
             rollingUpdateFrom(new Release("7b9415ca")),
             rollingUpdateFrom(new Release("0.2.0")),
+            rollingUpdateFrom(new Release("0.3.0")),
             rollingUpdateFrom(Release.previous()),
             redis(
                     SERVER,
@@ -53,6 +54,10 @@ class OperationsTest {
             raft(
                     "upgrade",
                     cluster -> RaftProcedures.upgrade(cluster, Release.previous()),
+                    "Restarting or upgrading the members"),
+            raft(
+                    "upgrade from 0.3.0",
+                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.3.0")),
                     "Restarting or upgrading the members"),
             raft(
                     "upgrade from 0.2.0",
