@@ -10,9 +10,11 @@ import io.distsync.backend.faults.Release;
 import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
+import io.distsync.testsupport.kafka.KafkaProcess;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -53,7 +55,11 @@ class KafkaOutboxReleaseTest {
     private final KafkaBroker kafka = EmbeddedKafka.launch();
 
     static Stream<Arguments> directions() {
-        return TwoReleases.directionsSince("0.3.0");
+        return TwoReleases.directionsOf(new Release("0.3.0"));
+    }
+
+    static Stream<Arguments> laterDirections() {
+        return TwoReleases.directionsSince("0.4.0");
     }
 
     @ParameterizedTest(name = "from {0} to {1}")
@@ -116,6 +122,47 @@ class KafkaOutboxReleaseTest {
         }
     }
 
+    @ParameterizedTest(name = "{0} and {1}")
+    @MethodSource("laterDirections")
+    @FullBuildTest
+    void laterReleasesShareTheOutbox(Release first, Release second) {
+        unsentCommitsOfStoppedNodesReachKafka(first, second);
+        runningNodesShareABacklog(first, second);
+    }
+
+    /** Since release 0.4.0, a sender that waits for Kafka keeps its commit by moving the score into the future. */
+    @ParameterizedTest(name = "from {0} to {1}")
+    @MethodSource("laterDirections")
+    void commitThatAKilledSenderHasKeptReachesKafka(Release keeper, Release sender) {
+        String topic = "kept:" + keeper + ":" + sender;
+        try (RedisServer redis = RedisServer.start(Durability.NONE);
+                Processes processes = new Processes()) {
+            String port = String.valueOf(redis.port());
+            try (KafkaProcess hanging = KafkaProcess.launch()) {
+                Node killed = NodeProcess.launch(processes, keeper, List.of(port, hanging.bootstrapServers()));
+                eventually().untilAsserted(() -> killed.head("probe"));
+                killed.increment(topic, 1);
+                eventually().untilAsserted(() -> assertThat(unsent(redis)).isEmpty());
+                hanging.pause();
+                killed.increment(topic, 1);
+                eventually("the sender keeps its commit").until(() -> hasFutureScore(redis));
+                processes.kill(killed.pid());
+            }
+
+            Node successor = NodeProcess.launch(processes, sender, List.of(port, kafka.bootstrapServers()));
+
+            eventually().untilAsserted(() -> assertThat(unsent(redis)).isEmpty());
+            assertChangesAreInKafka(topic, LongStream.of(2));
+            assertThat(successor.unreadable()).isEmpty();
+        }
+    }
+
+    private static boolean hasFutureScore(RedisServer redis) {
+        List<?> scored =
+                (List<?>) Objects.requireNonNull(redis.call("ZRANGE", "shop:outbox", "-1", "-1", "WITHSCORES"));
+        return Double.parseDouble(String.valueOf(scored.get(1))) > System.currentTimeMillis();
+    }
+
     /** Each change increments a total, so its value equals its revision. */
     private static void commitBeyondTheLog(Node node, String topic) {
         eventually().untilAsserted(() -> node.head("probe"));
@@ -136,11 +183,13 @@ class KafkaOutboxReleaseTest {
         return members.stream().map(String::valueOf).toList();
     }
 
-    /** Records may be repeated or out of order, so this sorts them by their revision. */
     private void assertEveryChangeIsInKafka(String topic) {
-        List<String> totals = LongStream.rangeClosed(1, (long) COMMITS * CHANGES_PER_COMMIT)
-                .mapToObj(String::valueOf)
-                .toList();
+        assertChangesAreInKafka(topic, LongStream.rangeClosed(1, (long) COMMITS * CHANGES_PER_COMMIT));
+    }
+
+    /** Records may be repeated or out of order, so this sorts them by their revision. */
+    private void assertChangesAreInKafka(String topic, LongStream revisions) {
+        List<String> totals = revisions.mapToObj(String::valueOf).toList();
         Map<String, Object> config = Map.of("bootstrap.servers", kafka.bootstrapServers(), "fetch.max.wait.ms", 20);
         try (Consumer<String, String> consumer =
                 new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {

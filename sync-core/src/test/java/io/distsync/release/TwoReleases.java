@@ -97,9 +97,12 @@ abstract class TwoReleases<K> {
 
     /** Pairs this build with each release since the given one, in both orders. */
     static Stream<Arguments> directionsSince(String published) {
-        return Release.since(published, Library.CORE).stream()
-                .flatMap(release ->
-                        Stream.of(Arguments.of(release, Release.current()), Arguments.of(Release.current(), release)));
+        return Release.since(published, Library.CORE).stream().flatMap(TwoReleases::directionsOf);
+    }
+
+    /** Pairs this build with a release, in both orders. */
+    static Stream<Arguments> directionsOf(Release release) {
+        return Stream.of(Arguments.of(release, Release.current()), Arguments.of(Release.current(), release));
     }
 
     /** Runs an action on both nodes concurrently. */
