@@ -5,6 +5,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Store;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.Broadcaster;
+import io.distsync.backend.redis.HeldDriver;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
@@ -27,12 +28,23 @@ final class Backends {
     private Backends() {}
 
     static SyncBackend open(List<String> servers) {
-        if (servers.get(servers.size() - 1).startsWith(Store.CONNECTOR)) {
-            return Store.open(servers);
-        }
+        return usesRedis(servers) ? open(servers, redis(servers)) : Store.open(servers);
+    }
+
+    static boolean usesRedis(List<String> servers) {
+        return !servers.get(servers.size() - 1).startsWith(Store.CONNECTOR);
+    }
+
+    /** Opens a backend in Redis or Kafka mode on the client of a driver. */
+    static SyncBackend open(List<String> servers, HeldDriver driver) {
+        return open(
+                servers, RedisSyncBackend.builder(driver.client(), uri(servers)).withoutSweeps());
+    }
+
+    private static SyncBackend open(List<String> servers, RedisSyncBackend.Builder redis) {
         return servers.size() == 1
-                ? redis(servers).build()
-                : KafkaSyncBackend.builder(redis(servers).prefix("shop:"), Map.of("bootstrap.servers", servers.get(1)))
+                ? redis.build()
+                : KafkaSyncBackend.builder(redis.prefix("shop:"), Map.of("bootstrap.servers", servers.get(1)))
                         .topics(Set.of(DECLARED))
                         .build();
     }
@@ -43,8 +55,11 @@ final class Backends {
     }
 
     private static RedisSyncBackend.Builder redis(List<String> servers) {
-        return RedisSyncBackend.builder(RedisURI.create("127.0.0.1", Integer.parseInt(servers.get(0))))
-                .sweep(Duration.ofMillis(100));
+        return RedisSyncBackend.builder(uri(servers)).sweep(Duration.ofMillis(100));
+    }
+
+    private static RedisURI uri(List<String> servers) {
+        return RedisURI.create("127.0.0.1", Integer.parseInt(servers.get(0)));
     }
 
     private static final class NoBroker implements Broadcaster {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KafkaReleaseTest extends ReleaseConformance {
 
     /** The name of the thread that reads from Kafka. */
-    private static final String FEED_THREAD = "distsync-kafka-feed";
+    static final String FEED_THREAD = "distsync-kafka-feed";
 
     KafkaReleaseTest() {
         super(Mode.KAFKA);

@@ -14,4 +14,5 @@ interface Node
                 CacheCommands,
                 WorkerCommands,
                 TurnCommands,
+                GroupCommands,
                 RecoveryCommands {}

@@ -71,6 +71,7 @@ public final class ReleasedNode implements ProcessCommands {
         }
         if (SyncService.class.getResource("backend/Turns.class") != null) { // since 0.3.0
             parts.add(new TurnNode(backend));
+            parts.add(new GroupNode(servers, backend));
             parts.add(new RecoveryNode(owner, backend, service));
         }
         try (BufferedReader commands =

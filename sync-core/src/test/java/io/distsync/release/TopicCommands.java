@@ -57,7 +57,13 @@ interface TopicCommands {
      */
     Version commit(String map, long request, Version known, int additions, TopicOptions options);
 
+    /** Puts an entry that expires at once, and returns the version of the put. */
+    Version putExpiring(String map, String key);
+
     Version head(String topic);
+
+    /** Returns the changes that the log of a topic still has. */
+    List<LoggedChange> log(String topic);
 
     /** Returns the stored JSON of every entry of a topic. */
     Map<String, String> stored(String topic);

@@ -69,14 +69,13 @@ final class TopicNode implements TopicCommands {
             return new Contents(
                     page.head(),
                     page.entries().stream().map(StoredEntry::of).toList(),
-                    log(sample.topic(release).name()).stream()
-                            .map(LoggedChange::of)
-                            .toList());
+                    log(sample.topic(release).name()));
         }
     }
 
-    private List<Change> log(String topic) {
-        List<Change> log = new ArrayList<>();
+    @Override
+    public List<LoggedChange> log(String topic) {
+        List<LoggedChange> log = new ArrayList<>();
         Version position = Version.ABSENT;
         while (true) {
             History history = answer(backend.history(topic, position, Limits.MAX_PAGE));
@@ -88,7 +87,7 @@ final class TopicNode implements TopicCommands {
             if (page.isEmpty()) {
                 return log;
             }
-            log.addAll(page);
+            page.forEach(change -> log.add(LoggedChange.of(change)));
             position = page.get(page.size() - 1).version();
         }
     }
@@ -211,6 +210,13 @@ final class TopicNode implements TopicCommands {
                         Selection.none(),
                         options)))
                 .head();
+    }
+
+    @Override
+    public Version putExpiring(String map, String key) {
+        return service.map(numbers(map))
+                .put(key, 1L, LeaseOptions.ttl(Limits.MIN_LEASE))
+                .version();
     }
 
     @Override

@@ -1,0 +1,17 @@
+package io.distsync.release;
+
+import io.distsync.backend.faults.Servers.Mode;
+
+/** Runs the release compatibility suite of the log in Kafka mode. */
+class KafkaLogReleaseTest extends LogReleaseConformance {
+
+    KafkaLogReleaseTest() {
+        super(Mode.KAFKA);
+    }
+
+    /** A node that cannot read a record falls back to the Redis log. */
+    @Override
+    boolean hasUsedItsFeed(Node reader, String topic) {
+        return reader.deliveryThreads(topic).contains(KafkaReleaseTest.FEED_THREAD);
+    }
+}

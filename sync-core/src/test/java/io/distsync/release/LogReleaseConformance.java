@@ -1,0 +1,151 @@
+package io.distsync.release;
+
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.Change.Cause;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
+import io.distsync.backend.faults.Store;
+import io.distsync.release.Contents.LoggedChange;
+import io.distsync.release.GroupCommands.Increment;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that a published release and this build share a log with groups of commits and with kept expiries. */
+abstract class LogReleaseConformance extends TwoNodes {
+
+    static final String GROUPED = "grouped:";
+
+    private static final Duration EXPIRY_RETENTION = Duration.ofSeconds(30);
+
+    /** More than a node has connections to PostgreSQL, where only waiting commits form groups. */
+    private static final int TOPICS = 16;
+
+    /** The first two rounds create entries, which the fast scripts of Redis leave to the general script. */
+    private static final int GROUPED_ROUNDS = 5;
+
+    LogReleaseConformance(Store.Kind mode) {
+        super(mode);
+    }
+
+    @Override
+    List<Release> releases() {
+        return Release.since("0.4.0", Library.CORE);
+    }
+
+    /** Returns a number that rises whenever the node commits a group. */
+    long groupsOf(Node writer) {
+        return writer.redisGroups();
+    }
+
+    /** Returns whether changes have reached the node on the usual path of the mode, if it has a second one. */
+    boolean hasUsedItsFeed(Node reader, String topic) {
+        return true;
+    }
+
+    @AfterEach
+    void nodesCouldReadEverything() {
+        assertThat(List.of(published, current)).flatMap(Node::unreadable).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void otherNodeReceivesAndContinuesGroupedCommits(Node writer, Node reader) {
+        List<String> topics = IntStream.range(0, TOPICS)
+                .mapToObj(i -> GROUPED + UUID.randomUUID())
+                .toList();
+        for (String topic : topics) {
+            reader.increment(topic, 1);
+            reader.follow(topic, reader.head(topic));
+        }
+
+        int rounds = commitGroups(writer, reader, topics);
+        topics.forEach(topic -> reader.increment(topic, 1));
+
+        for (String topic : topics) {
+            List<LoggedChange> log = reader.log(topic);
+            assertThat(log).hasSize(rounds + 2).isEqualTo(writer.log(topic));
+            assertThat(reader.stored(topic).values().stream()
+                            .mapToInt(Integer::parseInt)
+                            .sum())
+                    .isEqualTo(log.size());
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(reader.deliveredChanges(topic)).isEqualTo(log.subList(1, log.size())));
+        }
+    }
+
+    /** Returns the number of commits that each topic has received. */
+    private int commitGroups(Node writer, Node reader, List<String> topics) {
+        AtomicInteger rounds = new AtomicInteger();
+        AtomicInteger grouped = new AtomicInteger();
+        eventually("the commits form groups").until(() -> {
+            long before = groupsOf(writer);
+            writer.incrementTogether(increments(topics, rounds.incrementAndGet()));
+            return grouped.addAndGet(groupsOf(writer) > before ? 1 : 0) >= GROUPED_ROUNDS
+                    && topics.stream().allMatch(topic -> hasUsedItsFeed(reader, topic));
+        });
+        return rounds.get();
+    }
+
+    /** Updates a state, the entry at the head or an earlier entry, or puts an entry without a check. */
+    private static List<Increment> increments(List<String> topics, int round) {
+        List<String> keys = List.of("", "latest", "alternating-" + round % 2, "unchecked");
+        List<Increment> increments = new ArrayList<>();
+        for (String topic : topics) {
+            String key = keys.get(increments.size() % keys.size());
+            increments.add(new Increment(topic, key, !key.equals("unchecked")));
+        }
+        return increments;
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void otherNodeKeepsARecentExpiryBeyondTheRetention(Node expirer, Node trimmer) {
+        within(EXPIRY_RETENTION, () -> {
+            String withExpiry = UUID.randomUUID().toString();
+            String withoutExpiry = UUID.randomUUID().toString();
+            Version expiry = expireOn(expirer, trimmer, withExpiry);
+
+            exceedRetention(trimmer, withExpiry);
+            exceedRetention(trimmer, withoutExpiry);
+
+            assertThat(expirer.log(withoutExpiry).get(0).version().revision()).isGreaterThan(expiry.revision());
+            assertThat(expirer.log(withExpiry))
+                    .filteredOn(change -> change.cause() == Cause.EXPIRED)
+                    .extracting(LoggedChange::version)
+                    .containsExactly(expiry);
+        });
+    }
+
+    /** Lets an entry expire while the other node cannot sweep, and returns the version of the expiry. */
+    Version expireOn(Node expirer, Node other, String topic) {
+        long pid = other.pid();
+        processes.pause(pid);
+        try {
+            Version put = expirer.putExpiring(topic, "seat");
+            return eventually().until(() -> expirer.head(topic), head -> head.isNewerThan(put));
+        } finally {
+            processes.resume(pid);
+        }
+    }
+
+    private static void exceedRetention(Node node, String topic) {
+        TopicOptions options = TopicOptions.defaults();
+        Version head = node.head(topic);
+        while (head.revision() < 2L * options.retention().changes()) {
+            head = node.commit(topic, head.revision() + 1, head, Limits.MAX_MUTATIONS, options);
+        }
+    }
+}
