@@ -125,18 +125,7 @@ abstract class AbstractStreamServerTest {
         assertThat(response.statusCode()).isEqualTo(200);
         return new Response(
                 response,
-                CompletableFuture.runAsync(() -> copy(response.body(), tab), task -> new Thread(task).start()));
-    }
-
-    private static void copy(InputStream in, Tab tab) {
-        byte[] buffer = new byte[16_384];
-        try {
-            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                tab.receive(buffer, length);
-            }
-        } catch (IOException closed) {
-            // The test or the server has closed the connection.
-        }
+                CompletableFuture.runAsync(() -> tab.receive(response.body()), task -> new Thread(task).start()));
     }
 
     private void stall(ConfigurableApplicationContext at, String path) throws IOException {

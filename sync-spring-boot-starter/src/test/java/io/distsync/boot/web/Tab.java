@@ -3,6 +3,8 @@ package io.distsync.boot.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,18 @@ final class Tab {
 
     Tab(Consumer<JsonNode> onMessage) {
         this.onMessage = onMessage;
+    }
+
+    /** Receives the body of a response until it ends. */
+    void receive(InputStream body) {
+        byte[] buffer = new byte[16_384];
+        try {
+            for (int length = body.read(buffer); length >= 0; length = body.read(buffer)) {
+                receive(buffer, length);
+            }
+        } catch (IOException closed) {
+            // The test or the server has closed the connection.
+        }
     }
 
     synchronized void receive(byte[] bytes, int length) {
