@@ -47,8 +47,15 @@ public enum ClusterFault implements Fault {
             case LOST_REQUESTS, LOST_REPLIES, SLOW_REPLIES -> node.link.suffer(this, millis);
             case LAGGING_FEED, UNRELIABLE_FEED -> world.nodes.forEach(each -> each.link.suffer(this, millis));
             case STORE_RESTART -> world.store.restart(millis / 2);
-            case LOST_COMMITS -> world.store.failOver(world.between(1, millis / 4), millis / 4);
+            case LOST_COMMITS -> failOver(world, node, millis / 4);
         }
+    }
+
+    /** The feed of one node lags meanwhile, so that node has acknowledged writes, and has received none of them. */
+    private static void failOver(Simulation world, SimulatedNode node, long millis) {
+        long lagMillis = world.between(1, millis);
+        node.link.suffer(LAGGING_FEED, lagMillis);
+        world.store.failOver(lagMillis, millis);
     }
 
     private static void restartAll(Simulation world, SimulatedNode first) {

@@ -7,10 +7,17 @@ import io.distsync.job.JobWorkload;
 import io.distsync.lock.LockWorkload;
 import io.distsync.simulation.SimulationLog.Line;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,10 +25,17 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs all workloads together: under random faults, then on a healthy store that a new node joins, and then without traffic. The
  * properties {@code sync.test.seed} and {@code sync.test.simulation.seeds} set the first seed and the number of seeds.
  */
+@TestInstance(Lifecycle.PER_CLASS)
 class ClusterSimulationTest {
+
+    private static final int FIXED_SEEDS = 10;
+    private static final long FIRST_SEED = Long.getLong("sync.test.seed", 1);
 
     private static final long FAULTY_MILLIS = 30_000;
     private static final long MAX_FAULT_MILLIS = 6_000;
+
+    /** A loss is the cheapest way to reset a view, because a trim needs hundreds of writes. */
+    private static final int WEIGHT_OF_LOST_COMMITS = 5;
 
     /** Covers a request that arrives late, and the lease that it creates. */
     private static final long RECOVERY_MILLIS = SimulatedLink.LATE_REQUEST_MILLIS + 5_000;
@@ -31,23 +45,36 @@ class ClusterSimulationTest {
     /** Covers the expiry of all entries, and the slowest listener with a full buffer. */
     private static final long REST_MILLIS = 300_000;
 
+    private final Set<Situation> unreached = EnumSet.allOf(Situation.class);
+    private int passedSeeds;
+
+    /** Both tests use this run. */
+    private @Nullable Simulation firstRun;
+
     static LongStream seeds() {
-        long first = Long.getLong("sync.test.seed", 1);
-        return LongStream.range(first, first + Long.getLong("sync.test.simulation.seeds", 8));
+        return LongStream.range(FIRST_SEED, FIRST_SEED + Long.getLong("sync.test.simulation.seeds", FIXED_SEEDS));
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void clusterKeepsItsGuarantees(long seed) {
-        simulate(seed);
+        Simulation world = seed == FIRST_SEED ? firstRun() : simulate(seed);
+        unreached.removeAll(world.reached);
+        passedSeeds++;
+    }
+
+    /** A run of fewer seeds repeats a failure, and need not reach everything. */
+    @AfterAll
+    void seedsReachEachSituation() {
+        if (passedSeeds >= FIXED_SEEDS) {
+            assertThat(unreached).as("situations that no seed reaches").isEmpty();
+        }
     }
 
     @Test
     void seedDeterminesHistory() {
-        long seed = seeds().findFirst().orElseThrow();
-
-        List<Line> first = simulate(seed).lines();
-        List<Line> second = simulate(seed).lines();
+        List<Line> first = firstRun().log.lines();
+        List<Line> second = simulate(FIRST_SEED).log.lines();
 
         assertThat(first).hasSizeGreaterThan(1_000);
         for (int i = 0; i < Math.min(first.size(), second.size()); i++) {
@@ -56,8 +83,15 @@ class ClusterSimulationTest {
         assertThat(second.size()).isEqualTo(first.size());
     }
 
-    static SimulationLog simulate(long seed) {
-        try (Simulation world = new Simulation(seed, Sizes::draw)) {
+    private Simulation firstRun() {
+        if (firstRun == null) {
+            firstRun = simulate(FIRST_SEED);
+        }
+        return firstRun;
+    }
+
+    static Simulation simulate(long seed) {
+        try (Simulation world = new Simulation(seed, random -> Sizes.draw(seed, random))) {
             List<Workload> workloads = List.of(
                     new StateWorkload(world),
                     new MapWorkload(world),
@@ -83,7 +117,7 @@ class ClusterSimulationTest {
 
             checkNothingIsRead(world);
             workloads.forEach(Workload::checkAtRest);
-            return world.log;
+            return world;
         }
     }
 
@@ -91,12 +125,15 @@ class ClusterSimulationTest {
     private static void injectFaults(Simulation world) {
         List<ClusterFault> faults = new ArrayList<>();
         for (ClusterFault fault : ClusterFault.values()) {
-            if (fault == ClusterFault.LOST_COMMITS ? world.sizes.losesCommits() : world.random.nextInt(3) > 0) {
+            if (fault != ClusterFault.LOST_COMMITS && world.random.nextInt(3) > 0) {
                 faults.add(fault);
             }
         }
+        if (world.sizes.losesCommits()) {
+            faults.addAll(Collections.nCopies(WEIGHT_OF_LOST_COMMITS, ClusterFault.LOST_COMMITS));
+        }
         long end = world.now() + FAULTY_MILLIS;
-        long maxPauseMillis = world.between(1_000, 5_000);
+        long maxPauseMillis = world.between(1_000, 4_000);
         while (world.now() < end && !faults.isEmpty()) {
             world.run(world.between(0, maxPauseMillis));
             ClusterFault fault = faults.get(world.random.nextInt(faults.size()));

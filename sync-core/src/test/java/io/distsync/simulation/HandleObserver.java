@@ -6,11 +6,12 @@ import io.distsync.SyncListenerCallbacks;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.version.Version;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A handle on the state or on one entry, with a listener of every change and a listener of the latest state. */
-final class HandleObserver extends Observer implements SyncListenerCallbacks<Value> {
+final class HandleObserver extends ViewObserver implements SyncListenerCallbacks<Value> {
 
     private final String key;
     private @Nullable DistributedSync<Value> handle;
@@ -19,13 +20,8 @@ final class HandleObserver extends Observer implements SyncListenerCallbacks<Val
     private @Nullable Versioned<Value> latest;
 
     HandleObserver(
-            Simulation world,
-            SimulatedNode node,
-            String topic,
-            WriteLedger ledger,
-            String key,
-            CompletableFuture<DistributedSync<Value>> opening) {
-        super(world, node, topic, ledger, key.isEmpty() ? "handle" : "handle of '" + key + "'");
+            TopicWorkload workload, SimulatedNode node, String key, CompletableFuture<DistributedSync<Value>> opening) {
+        super(workload, node, key.isEmpty() ? "handle" : "handle of '" + key + "'");
         this.key = key;
         var unused = opening.thenAccept(this::listen);
     }
@@ -77,41 +73,38 @@ final class HandleObserver extends Observer implements SyncListenerCallbacks<Val
     }
 
     @Override
-    void checkShowsOwnWrite(String writtenKey, Version written) {
-        if (handle != null && writtenKey.equals(key)) {
-            ledger.checkShowsOwnWrite(node, key, written, handle.versioned());
-        }
+    boolean isCurrent() {
+        return handle != null && handle.status().isCurrent();
     }
 
     @Override
-    void checkHasReached(Version head) {
-        check(handle != null && handle.status().isCurrent(), "F17", "is not current on a healthy store");
-        if (handle != null) {
-            Version stored = journal.entriesAt(head).getOrDefault(key, Version.ABSENT);
-            ledger.checkShowsOwnWrite(node, key, stored, handle.versioned());
-        }
+    @Nullable
+    Version read(String readKey) {
+        return handle != null && readKey.equals(key) ? versionOf(handle.versioned()) : null;
+    }
+
+    @Override
+    void checkContents(int since) {
+        Versioned<Value> shown = Objects.requireNonNull(handle).versioned();
+        ledger.checkIsStored(node, key, shown);
+        checkIsNotBehind(key, versionOf(shown), since, "F5");
     }
 
     @Override
     void checkAtRest() {
-        checkHasReached(journal.head());
-        Version stored = journal.entriesAt(journal.head()).getOrDefault(key, Version.ABSENT);
-        checkEquals("view", handle == null ? null : handle.versioned(), stored);
-        checkEquals("listener of every change", delivered, stored);
-        checkEquals("listener of the latest state", latest, stored);
+        checkHasReached(journal.now());
+        checkEndsAsStore("listener of every change", delivered);
+        checkEndsAsStore("listener of the latest state", latest);
     }
 
-    private void checkEquals(String part, @Nullable Versioned<Value> state, Version stored) {
+    private void checkEndsAsStore(String listener, @Nullable Versioned<Value> state) {
+        Version stored = journal.entryAt(key, journal.now());
         check(
                 versionOf(state).equals(stored),
                 "F5",
                 "has a %s that ends at %s, not %s",
-                part,
+                listener,
                 versionOf(state),
                 stored);
-    }
-
-    private static Version versionOf(@Nullable Versioned<Value> state) {
-        return state != null && state.present() ? state.version() : Version.ABSENT;
     }
 }

@@ -4,11 +4,18 @@ import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
+import io.distsync.internal.context.MethodListener.Calls;
 import io.distsync.simulation.SimulatedFeed.Counts;
+import io.distsync.simulation.StreamObserver.Source;
+import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
-/** All nodes write and remove the entries of one map, and let them expire. They keep replicas, subscriptions and entry handles. */
+/** All nodes write and remove the entries of one map, and let them expire. They keep views, listeners and streams of each kind. */
 final class MapWorkload extends TopicWorkload {
 
     static final int MAX_TIME_TO_LIVE_MILLIS = 3_000;
@@ -16,6 +23,10 @@ final class MapWorkload extends TopicWorkload {
     /** These keys have handles, and receive a quarter of the writes. */
     private static final int HOT_KEYS = 4;
 
+    /** Exceeds the smallest retention. */
+    private static final int MAX_RESUMED_CHANGES = 600;
+
+    private final List<StreamObserver> streams = new ArrayList<>();
     private final String padding;
     private boolean filled;
 
@@ -31,17 +42,44 @@ final class MapWorkload extends TopicWorkload {
             filled = true;
             putMany(node, map, world.sizes.entries(), LeaseOptions.none());
         }
-        for (long i = world.between(1, 2); i > 0; i--) {
-            observe(node, () -> MapObserver.onReplica(world, node, map, ledger));
+        if (world.random.nextInt(8) > 0) {
+            observe(node, () -> new ReplicaObserver(this, node, map));
         }
-        observe(node, () -> MapObserver.following(world, node, map, ledger));
-        for (int i = 0; i < 2; i++) {
-            observe(node, () -> {
-                String key = key(world.random.nextInt(HOT_KEYS));
-                return new HandleObserver(world, node, topic.name(), ledger, key, map.syncAsync(key));
-            });
-        }
+        observe(node, () -> {
+            String key = anyHotKey();
+            return new HandleObserver(this, node, key, map.syncAsync(key));
+        });
+        observe(node, () -> anyListener(node, map));
+        observe(
+                node,
+                () -> MethodObserver.open(
+                        this, node, world.random.nextInt(4) == 0 ? Calls.COMMIT : Calls.CHANGE, anyPrefix()));
+        observe(node, () -> anyStream(node, map));
         writeAtRandom(node, map);
+    }
+
+    /** A resumed subscription reads the log for itself, so none opens while {@link #checkReads} counts. */
+    private Observer anyListener(SimulatedNode node, SyncMap<Value> map) {
+        int choice = world.random.nextInt(3);
+        Version earlier = journal.headAt((int) Math.max(0, journal.now() - world.between(0, MAX_RESUMED_CHANGES)));
+        if (choice == 0 && !isHealthy() && !earlier.isAbsent()) {
+            return MapObserver.resuming(this, node, map, earlier);
+        }
+        return choice == 1 ? MapObserver.onReplica(this, node, map) : MapObserver.following(this, node, map);
+    }
+
+    /** Most browsers resume from one of the last streams, which may be open or closed, and on any node. */
+    private Observer anyStream(SimulatedNode node, SyncMap<Value> map) {
+        StreamObserver stream;
+        if (streams.isEmpty() || world.random.nextInt(3) == 0) {
+            boolean isEntry = world.random.nextInt(4) == 0;
+            stream = new StreamObserver(this, node, map, new Source(isEntry ? anyHotKey() : anyPrefix(), isEntry));
+        } else {
+            int back = world.random.nextInt(Math.min(streams.size(), 2 * world.sizes.nodes()));
+            stream = streams.get(streams.size() - 1 - back).resumeOn(node, map);
+        }
+        streams.add(stream);
+        return stream;
     }
 
     /** The next write does not wait for this one, so the traffic continues while a call hangs. */
@@ -49,28 +87,54 @@ final class MapWorkload extends TopicWorkload {
         if (isStopped()) {
             return;
         }
-        String key = key(world.random.nextInt(world.random.nextInt(4) == 0 ? HOT_KEYS : world.sizes.entries()));
-        int choice = world.random.nextInt(200);
-        CompletableFuture<?> unused;
-        if (choice < 60) {
-            unused = write(node, key, number -> map.updateAsync(key, before -> before.updatedBy(number)));
-        } else if (choice < 120) {
-            unused = write(node, key, number -> map.putAsync(key, new Value(number, 0, padding)));
-        } else if (choice < 170) {
-            unused = write(node, key, number -> map.putAsync(key, new Value(number, 0, padding), anyTimeToLive()));
-        } else if (choice < 180) {
-            unused = write(node, key, number -> move(map, key, new Value(number, 0, "")));
-        } else if (choice < 199) {
-            unused = map.removeAsync(key);
-        } else {
+        String key = world.random.nextInt(4) == 0 ? anyHotKey() : anyKey();
+        if (world.random.nextInt(200) == 0) {
             putMany(node, map, Math.min(world.sizes.entries(), 100), anyTimeToLive());
+        }
+        // The calls for one key share a commit, in which each sees the writes before it.
+        for (int calls = world.random.nextInt(8) == 0 ? 3 : 1; calls > 0; calls--) {
+            writeOnce(node, map, key);
         }
         node.process.after(world.between(0, 2L * world.sizes.writePauseMillis()), () -> writeAtRandom(node, map));
     }
 
+    private void writeOnce(SimulatedNode node, SyncMap<Value> map, String key) {
+        switch (world.random.nextInt(16)) {
+            case 0, 1, 2 -> write(node, key, number -> map.updateAsync(key, before -> before.updatedBy(number)));
+            case 3, 4, 5 -> write(node, key, number -> map.putAsync(key, new Value(number, 0, padding)));
+            case 6, 7, 8 ->
+                write(node, key, number -> map.putAsync(key, new Value(number, 0, padding), anyTimeToLive()));
+            case 9 -> write(node, key, number -> move(map, key, new Value(number, 0, "")));
+            case 10, 11 -> compareAndSet(node, map, key);
+            case 12, 13 -> ledger.compute(node, map, key, MapWorkload::compute);
+            default -> ledger.remove(node, map, key);
+        }
+    }
+
+    private void write(SimulatedNode node, String key, LongFunction<CompletableFuture<Versioned<Value>>> call) {
+        var unused = ledger.write(node, key, call);
+    }
+
+    /** Expects an absent entry, or the version of a short while ago. */
+    private void compareAndSet(SimulatedNode node, SyncMap<Value> map, String key) {
+        int moment = (int) Math.max(0, journal.now() - world.between(0, 20));
+        Version expected = world.random.nextBoolean() ? Version.ABSENT : journal.entryAt(key, moment);
+        ledger.compareAndSet(node, key, expected, value -> map.compareAndSetAsync(key, expected, value));
+    }
+
+    /** Leaves, removes or writes the entry. The choice depends on the stored value, so a second run may choose otherwise. */
+    private static Optional<Value> compute(long number, Optional<Value> stored) {
+        Value before = stored.orElse(Value.INITIAL);
+        return switch ((int) ((number + before.write()) % 3)) {
+            case 0 -> stored;
+            case 1 -> Optional.empty();
+            default -> Optional.of(before.updatedBy(number));
+        };
+    }
+
     /** Writes one entry and deletes another one in the same commit. */
     private CompletableFuture<Versioned<Value>> move(SyncMap<Value> map, String key, Value value) {
-        String other = key(world.random.nextInt(world.sizes.entries()));
+        String other = anyKey();
         return map.commitAsync(commit -> commit.delete(other).put(key, value))
                 .thenApply(outcome -> ((CommitOutcome.Committed<Value>) outcome)
                         .written()
@@ -83,12 +147,24 @@ final class MapWorkload extends TopicWorkload {
         int first = world.random.nextInt(world.sizes.entries() - count + 1);
         for (int i = first; i < first + count; i++) {
             String key = key(i);
-            var unused = write(node, key, number -> map.putAsync(key, new Value(number, 0, ""), lease));
+            write(node, key, number -> map.putAsync(key, new Value(number, 0, ""), lease));
         }
     }
 
     private LeaseOptions anyTimeToLive() {
         return LeaseOptions.ttl(Duration.ofMillis(world.between(50, MAX_TIME_TO_LIVE_MILLIS)));
+    }
+
+    private String anyKey() {
+        return key(world.random.nextInt(world.sizes.entries()));
+    }
+
+    private String anyHotKey() {
+        return key(world.random.nextInt(HOT_KEYS));
+    }
+
+    private String anyPrefix() {
+        return world.random.nextBoolean() ? "" : key(1);
     }
 
     private static String key(int index) {

@@ -1,49 +1,48 @@
 package io.distsync.simulation;
 
+import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.version.Version;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A view or a subscription with its listeners, on one node. It checks each call against the journal of the topic. */
+/** A view, a listener or a stream on one node. It checks what it receives against the journal of the topic. */
 abstract class Observer {
 
     /** A slow listener blocks once in this number of calls, because each block costs two real thread switches. */
     private static final int CALLS_PER_BLOCK = 10;
 
+    final TopicWorkload workload;
     final Simulation world;
     final SimulatedNode node;
     final WriteLedger ledger;
     final Journal journal;
+    final String name;
 
-    private final String topic;
-    private final String name;
     private final boolean slow;
     private final long epochAfterLossAtOpening;
     private @Nullable AutoCloseable handle;
-    private boolean hurries;
     private boolean inCall;
     private boolean closed;
 
-    Observer(Simulation world, SimulatedNode node, String topic, WriteLedger ledger, String kind) {
-        this.world = world;
+    Observer(TopicWorkload workload, SimulatedNode node, String kind) {
+        this.workload = workload;
+        this.world = workload.world;
         this.node = node;
-        this.topic = topic;
-        this.ledger = ledger;
-        this.journal = world.store.journal(topic);
+        this.ledger = workload.ledger;
+        this.journal = workload.journal;
         this.slow = world.random.nextInt(3) == 0;
         this.epochAfterLossAtOpening = world.store.epochAfterLoss();
-        this.name = (slow ? "slow " : "") + kind;
+        this.name = (slow ? "slow " : "") + kind + " #" + workload.nextObserverNumber();
         note("opens");
     }
 
-    /** Checks that the view has caught up with a head of some seconds ago, although the traffic continues. */
-    abstract void checkHasReached(Version head);
+    /** Checks that the observer has caught up with a moment of some seconds ago, although the traffic continues. */
+    abstract void checkHasReached(int moment);
 
-    /** Checks that the view and its listeners equal the store. */
+    /** Checks that the observer equals the store. */
     abstract void checkAtRest();
-
-    /** Checks that the view shows an acknowledged write of its node. */
-    abstract void checkShowsOwnWrite(String key, Version written);
 
     final boolean isOpen() {
         return !closed && !node.process.isDead();
@@ -51,11 +50,6 @@ abstract class Observer {
 
     final boolean isSlow() {
         return slow;
-    }
-
-    /** Lets a slow listener work off its backlog without further delays. */
-    final void hurry() {
-        hurries = true;
     }
 
     final void onOpened(AutoCloseable opened) {
@@ -85,11 +79,19 @@ abstract class Observer {
         check(!closed, "F11", "is called after close()");
         check(!inCall, "F27", "is called by two threads at once");
         checks.run();
-        if (slow && !hurries && world.random.nextInt(CALLS_PER_BLOCK) == 0) {
+        long millis = nextDelayMillis();
+        if (millis > 0) {
             inCall = true;
-            node.process.sleep(world.between(0, 2L * CALLS_PER_BLOCK * world.sizes.slowCallMillis()));
+            node.process.sleep(millis);
             inCall = false;
         }
+    }
+
+    /** Returns the time that the present call takes. After the traffic, a slow observer works off its backlog without delays. */
+    final long nextDelayMillis() {
+        return slow && !workload.isStopped() && world.random.nextInt(CALLS_PER_BLOCK) == 0
+                ? world.between(1, 2L * CALLS_PER_BLOCK * world.sizes.slowCallMillis())
+                : 0;
     }
 
     /** Checks that a reset has a reason: the listener lags by at least this many changes, or the store has lost history. */
@@ -105,19 +107,61 @@ abstract class Observer {
                 from);
     }
 
+    /** Checks that the entries with these keys are exactly those that the store had at that moment. */
+    final void checkEqualsStore(Map<String, Version> entries, int moment, Predicate<String> keys, String guarantee) {
+        String key = journal.findDifference(entries, moment, keys);
+        if (key != null) {
+            check(
+                    false,
+                    guarantee,
+                    "has '%s' at %s, but the store at %s has %s",
+                    key,
+                    entries.getOrDefault(key, Version.ABSENT),
+                    journal.headAt(moment),
+                    journal.entryAt(key, moment));
+        }
+    }
+
+    /** Checks that none of the entries with these keys is older than that moment. */
+    final void checkIsNotBehind(Map<String, Version> entries, int moment, Predicate<String> keys, String guarantee) {
+        for (String key : journal.keys()) {
+            if (keys.test(key)) {
+                checkIsNotBehind(key, entries.getOrDefault(key, Version.ABSENT), moment, guarantee);
+            }
+        }
+    }
+
+    final void checkIsNotBehind(String key, Version shown, int moment, String guarantee) {
+        if (!journal.hasHeld(key, shown, moment)) {
+            check(
+                    false,
+                    guarantee,
+                    "has '%s' at %s, which the store has not had since %s",
+                    key,
+                    shown,
+                    journal.headAt(moment));
+        }
+    }
+
     /** Returns the change of this key at this version, or {@code null} if the store has made no such change. */
     final @Nullable Change stored(String key, Version version) {
         Change change = journal.find(version);
         return change != null && change.key().equals(key) ? change : null;
     }
 
+    /** Returns the version of an entry as the journal has it, which for a removed entry is {@link Version#ABSENT}. */
+    static Version versionOf(@Nullable Versioned<Value> entry) {
+        return entry != null && entry.present() ? entry.version() : Version.ABSENT;
+    }
+
     final void note(String event, Object... arguments) {
-        world.log.note(topic, node.name, "the " + name + " " + event, arguments);
+        world.log.note(workload.topic.name(), node.name, "the " + name + " " + event, arguments);
     }
 
     final void check(boolean holds, String guarantee, String problem, @Nullable Object... arguments) {
         if (!holds) {
-            world.check(false, topic, node.name, guarantee + ": the " + name + " " + problem, arguments);
+            world.check(
+                    false, workload.topic.name(), node.name, guarantee + ": the " + name + " " + problem, arguments);
         }
     }
 }

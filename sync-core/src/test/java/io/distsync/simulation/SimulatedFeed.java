@@ -58,6 +58,7 @@ final class SimulatedFeed {
     private boolean storePublishes;
     private boolean confirmed;
     private boolean headIsDue;
+    private int connectedAt;
 
     private int opened;
     private int loads;
@@ -100,8 +101,11 @@ final class SimulatedFeed {
         world.after(world.latency(), () -> {
             if (channel == requested) {
                 storePublishes = true;
+                int moment = world.store.journal(topic).now();
                 sendInOrder(() -> {
                     confirmed = true;
+                    connectedAt = moment;
+                    world.log.note(topic, node.name, "learns that its feed is connected");
                     List.copyOf(followers).forEach(Follower::connected);
                 });
             }
@@ -110,7 +114,10 @@ final class SimulatedFeed {
 
     void disconnect() {
         closeChannel();
-        sendInOrder(() -> List.copyOf(followers).forEach(Follower::disconnected));
+        sendInOrder(() -> {
+            world.log.note(topic, node.name, "learns that its feed is disconnected");
+            List.copyOf(followers).forEach(Follower::disconnected);
+        });
     }
 
     private void closeChannel() {
@@ -189,6 +196,11 @@ final class SimulatedFeed {
             world.log.note(topic, node.name, "does not find %s in the log", after);
         }
         return page;
+    }
+
+    /** Returns the moment of the journal at which the store has opened the last channel that the followers know of. */
+    int connectedAt() {
+        return connectedAt;
     }
 
     Counts counts() {

@@ -5,7 +5,9 @@ import static io.distsync.simulation.Timeline.NANOS_PER_MILLI;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,6 +27,7 @@ public final class SimulatedProcess implements Scheduler {
     private final Queue<Timer> backlog = new ArrayDeque<>();
 
     private final Set<Runnable> wakeUps = new LinkedHashSet<>();
+    private final List<Runnable> afterTask = new ArrayList<>();
     private int pendingTimers;
     private int pauses;
     private boolean dead;
@@ -47,6 +50,11 @@ public final class SimulatedProcess implements Scheduler {
 
     public void after(long millis, Runnable task) {
         schedule(task, Duration.ofMillis(millis));
+    }
+
+    /** Runs a check after each timer and task, so that it sees every state between them. */
+    void afterEachTask(Runnable check) {
+        afterTask.add(check);
     }
 
     /** Returns a pool without a limit. Tasks that are submitted together start in a random order. */
@@ -125,6 +133,7 @@ public final class SimulatedProcess implements Scheduler {
             } else {
                 cancel();
                 task.run();
+                afterTask.forEach(Runnable::run);
             }
         }
 

@@ -16,8 +16,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -44,6 +46,8 @@ public final class Simulation implements AutoCloseable {
 
     /** The warnings that the library has logged, without their arguments. */
     public final List<String> warnings = new ArrayList<>();
+
+    final Set<Situation> reached = EnumSet.noneOf(Situation.class);
 
     private final long seed;
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.distsync");
@@ -181,6 +185,10 @@ public final class Simulation implements AutoCloseable {
             log.note(topic, actor, "VIOLATION " + problem, arguments);
             violation = report(topic);
         }
+    }
+
+    void reach(Situation situation) {
+        reached.add(situation);
     }
 
     private String report(String topic) {

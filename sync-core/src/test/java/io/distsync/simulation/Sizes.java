@@ -38,21 +38,29 @@ public record Sizes(
 
     static final int SMALLEST_BUDGET = 8 << 10;
 
-    static Sizes draw(RandomGenerator random) {
-        int entries = oneOf(random, 20, 200, 800);
+    /**
+     * The sizes that the rarest situations need follow the seed in cycles of 2, 3, 5 and 7, so that any few consecutive seeds have each
+     * of them, and many seeds have each combination.
+     */
+    static Sizes draw(long seed, RandomGenerator random) {
+        int entries = oneOf(random, 20, 200, 200, 800);
         return new Sizes(
                 random.nextInt(2, 5),
                 oneOf(random, 2, 5, 20),
-                oneOf(random, 0, 0, 0, 8, 64, 1_024),
-                oneOf(random, SMALLEST_BUDGET, 256 << 10, 32 << 20),
+                inTurn(seed, 0, 0, 8, 0, 64, 0, 1_024),
+                inTurn(seed, 32 << 20, SMALLEST_BUDGET, 256 << 10),
                 oneOf(random, Limits.MAX_MUTATIONS, Limits.MAX_MUTATIONS, 4_096),
                 entries,
-                Math.max(10, entries / oneOf(random, 1, 10, 20)),
-                oneOf(random, 0, 30, 150),
+                Math.max(10, entries / inTurn(seed, 1, 10, 20, 10, 20)),
+                oneOf(random, 0, 30, 150, 150),
                 random.nextInt(16) == 0 ? 16_384 : 0,
-                oneOf(random, 30, 100, 300),
+                oneOf(random, 30, 100, 100, 200, 300),
                 oneOf(random, 1, 10, 100),
-                random.nextInt(3) == 0);
+                seed % 2 != 0);
+    }
+
+    private static int inTurn(long seed, int... values) {
+        return values[Math.floorMod(seed, values.length)];
     }
 
     private static int oneOf(RandomGenerator random, int... values) {

@@ -1,6 +1,7 @@
 package io.distsync.simulation;
 
 import io.distsync.Versioned;
+import io.distsync.internal.context.MethodListener.Calls;
 import io.distsync.simulation.SimulatedFeed.Counts;
 import io.distsync.version.Version;
 import java.util.concurrent.CompletableFuture;
@@ -19,11 +20,13 @@ final class StateWorkload extends TopicWorkload {
     @Override
     public void start(SimulatedNode node) {
         for (int i = 0; i < 2; i++) {
-            observe(
-                    node,
-                    () -> new HandleObserver(world, node, topic.name(), ledger, "", node.service.syncAsync(topic)));
+            observe(node, () -> new HandleObserver(this, node, "", node.service.syncAsync(topic)));
             update(node, 0);
         }
+        observe(node, () -> {
+            Calls calls = world.random.nextBoolean() ? Calls.STATE : Calls.LATEST_STATE;
+            return MethodObserver.open(this, node, calls, "");
+        });
         read(node);
     }
 
@@ -32,7 +35,8 @@ final class StateWorkload extends TopicWorkload {
         if (isStopped()) {
             return;
         }
-        var unused = write(node, "", number -> node.service.optimisticUpdateAsync(topic, new Update(node, number)))
+        var unused = ledger.write(
+                        node, "", number -> node.service.optimisticUpdateAsync(topic, new Update(node, number)))
                 .thenRun(() -> {
                     if (burst > 0) {
                         update(node, burst - 1);
@@ -69,7 +73,7 @@ final class StateWorkload extends TopicWorkload {
         }
     }
 
-    /** Reads the state from the store, either directly or with an update that changes nothing. */
+    /** Reads the state, either directly or with an update that changes nothing. Some reads precede a {@code compareAndSet}. */
     private void read(SimulatedNode node) {
         if (isStopped()) {
             return;
@@ -91,6 +95,13 @@ final class StateWorkload extends TopicWorkload {
                         direct ? "B34" : "S26",
                         head,
                         state.version());
+                if (!isStopped() && world.random.nextInt(3) == 0) {
+                    ledger.compareAndSet(
+                            node,
+                            "",
+                            state.version(),
+                            value -> node.service.compareAndSetAsync(topic, state.version(), value));
+                }
             }
             node.process.after(world.between(0, 1_000), () -> read(node));
         });

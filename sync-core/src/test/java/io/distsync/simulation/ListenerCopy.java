@@ -1,0 +1,331 @@
+package io.distsync.simulation;
+
+import io.distsync.MapChange;
+import io.distsync.backend.Change;
+import io.distsync.version.Version;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The copy of a map that an application builds from the calls of its listener. Each change is checked before it is applied. */
+final class ListenerCopy {
+
+    /*
+     * Contents and commits. A listener receives contents at its start and after each reset, and commits in between. A lambda and a
+     * method receive both as changes, and cannot tell where the contents end. The contents were loaded before their first call,
+     * however, so each change that the store has made after that call belongs to a commit. At the first such change, the copy must
+     * equal the store. From then on, each change must be the next one in scope.
+     *
+     * Resets. A method receives no signal of a reset. If a change does not continue the copy, `wasReset` therefore decides whether
+     * new contents begin or a guarantee is violated.
+     */
+
+    /** A change takes at least this much of a node's budget. */
+    private static final int MIN_CHANGE_BYTES = 64;
+
+    private final Observer observer;
+    private final Journal journal;
+    private final Predicate<String> scope;
+    private final BooleanSupplier wasReset;
+    private final Map<String, Version> entries = new HashMap<>();
+    private final Map<String, MapChange<Value>> lastReceived = new HashMap<>();
+
+    /** The last position that the listener is known to have reached. */
+    private Version position = Version.ABSENT;
+
+    private boolean inContents = true;
+    private boolean knowsHeadOfContents;
+    private boolean skipsContents;
+    private boolean expectsGuesses;
+    private boolean reloads;
+
+    /** The moment of the first call of the present contents. */
+    private int contentsEnd = Journal.NEVER;
+
+    /** @param wasReset returns whether the listener has had a reset without a signal since the last invocation */
+    ListenerCopy(Observer observer, Predicate<String> scope, BooleanSupplier wasReset) {
+        this.observer = observer;
+        this.journal = observer.journal;
+        this.scope = scope;
+        this.wasReset = wasReset;
+    }
+
+    // --- contents ---------------------------------------------------------------------------------------------------
+
+    /** Begins with the entries at a position. */
+    void resumeAt(Version after) {
+        entries.putAll(journal.entriesAt(journal.momentOf(after), scope));
+        position = after;
+        inContents = false;
+    }
+
+    /** Discards the entries from before {@link #resumeAt}, as an application must if nothing names their removals. */
+    void discardResumedEntries() {
+        entries.keySet().retainAll(lastReceived.keySet());
+    }
+
+    /** Signals that the node does not know the entries from before {@link #resumeAt}, and infers removals from later keys. */
+    void expectGuessedRemovals() {
+        expectsGuesses = true;
+    }
+
+    /** Makes the copy take the present entries of the store whenever contents begin, because the listener skips them. */
+    void skipContents() {
+        skipsContents = true;
+    }
+
+    void expectContents() {
+        inContents = true;
+        knowsHeadOfContents = false;
+        contentsEnd = Journal.NEVER;
+    }
+
+    void beginContents() {
+        expectContents();
+        contentsEnd = journal.now();
+        reloads = !lastReceived.isEmpty();
+        if (skipsContents) {
+            entries.clear();
+            entries.putAll(journal.entriesAt(contentsEnd, scope));
+        }
+    }
+
+    /** Takes the entries of a snapshot, which may be newer than its head. */
+    void replace(Map<String, Version> snapshot, Version head) {
+        beginContents();
+        knowsHeadOfContents = true;
+        position = head;
+        entries.clear();
+        entries.putAll(snapshot);
+        lastReceived.clear();
+    }
+
+    /** Returns the keys of all changes so far. */
+    Set<String> receivedKeys() {
+        return lastReceived.keySet();
+    }
+
+    // --- changes ----------------------------------------------------------------------------------------------------
+
+    /** Accepts a call with a whole commit, or with contents. */
+    void acceptTogether(List<MapChange<Value>> changes) {
+        changes.forEach(this::accept);
+        Change first = stored(changes.get(0));
+        if (first != null && (!inContents || knowsHeadOfContents)) {
+            List<Change> rest = journal.between(first.version(), journal.endOfCommit(first), scope);
+            if (rest == null || rest.size() != changes.size() - 1) {
+                requireReset("F21", "receives a call that is not the commit of %s", first.version());
+            }
+        }
+    }
+
+    /** Accepts a change with the value that it replaces. */
+    void accept(MapChange<Value> change, @Nullable Value previous) {
+        MapChange<Value> last = lastReceived.get(change.key());
+        boolean isKnown = last != null && Observer.versionOf(last.versioned()).equals(change.previous());
+        accept(change);
+        observer.check(
+                (previous == null && !isKnown) || Objects.equals(previous, observer.ledger.valueAt(change.previous())),
+                "F40",
+                "receives %s as the value of '%s' at %s",
+                previous,
+                change.key(),
+                change.previous());
+        if (inContents && reloads && isKnown && previous != null) {
+            observer.world.reach(Situation.PREVIOUS_VALUE_IN_RESET);
+        }
+    }
+
+    void accept(MapChange<Value> change) {
+        checkIsTrue(change);
+        if (inContents && contentsEnd == Journal.NEVER) {
+            beginContents();
+        }
+        Change stored = stored(change);
+        if (stored != null) {
+            checkContinues(change, stored);
+            noteIfBeyondBuffer(stored);
+            position = stored.version();
+        } else if (!inContents) {
+            requireReset("F35", "receives an inferred removal of '%s' without a reset", change.key());
+        }
+        if (!change.versioned().present()) {
+            checkCanBeRemoved(change);
+        }
+        put(change);
+    }
+
+    /** Accepts one of the earlier removals that a take-over repeats. */
+    void acceptEarlierRemoval(MapChange<Value> change) {
+        checkIsTrue(change);
+        put(change);
+    }
+
+    private void put(MapChange<Value> change) {
+        lastReceived.put(change.key(), change);
+        if (change.versioned().present()) {
+            entries.put(change.key(), change.versioned().version());
+        } else {
+            entries.remove(change.key());
+        }
+    }
+
+    private void checkIsTrue(MapChange<Value> change) {
+        String key = change.key();
+        observer.check(scope.test(key), "F24", "receives the foreign key '%s'", key);
+        observer.ledger.checkIsStored(observer.node, key, change.versioned());
+        if (change.removalInferred()) {
+            boolean isAbsent = momentsOf(change)
+                    .anyMatch(moment -> journal.entryAt(key, moment).isAbsent());
+            observer.check(change.cause() == Change.Cause.DELETE, "F35", "receives an inferred expiry of '%s'", key);
+            observer.check(
+                    isAbsent || mayBeEarly(change),
+                    "F35",
+                    "receives an inferred removal of '%s', which exists at %s",
+                    key,
+                    change.versioned().version());
+        } else {
+            Change stored = stored(change);
+            observer.check(stored != null, "F35", "receives a change of '%s' that the store has not made", key);
+            observer.check(
+                    stored == null || stored.cause() == change.cause(), "S11", "receives a wrong cause for '%s'", key);
+        }
+    }
+
+    /** The version of an inferred removal has no link, so it names one position in each history. */
+    private IntStream momentsOf(MapChange<Value> inferred) {
+        Version version = inferred.versioned().version();
+        return journal.momentsOfHead(
+                head -> head.revision() == version.revision() && !head.isNewerThan(version), (int) version.revision());
+    }
+
+    /**
+     * Returns whether an inferred removal may anticipate the real one. A load forgets a removal if the entry is written again before the
+     * load ends, so the listener receives that removal twice.
+     */
+    private boolean mayBeEarly(MapChange<Value> removal) {
+        return removal.removalInferred()
+                && momentsOf(removal).anyMatch(moment -> journal.wasRecreated(removal.key(), moment));
+    }
+
+    private void checkContinues(MapChange<Value> change, Change stored) {
+        int moment = journal.momentOf(stored.version());
+        if ((!inContents || knowsHeadOfContents) && !isNext(stored)) {
+            requireReset("F1", "has missed or repeated a change between %s and %s", position, stored.version());
+        }
+        if (inContents && moment > contentsEnd) {
+            endContents(stored, moment);
+        }
+        if (!inContents && !change.previous().equals(stored.previous())) {
+            requireReset("F24", "receives %s as the version before %s", change.previous(), stored.version());
+        }
+    }
+
+    private void noteIfBeyondBuffer(Change change) {
+        Sizes sizes = observer.world.sizes;
+        int lag = journal.now() - journal.momentOf(change.version());
+        if (!inContents && sizes.listenerBuffer() == 0 && lag * MIN_CHANGE_BYTES > sizes.budgetBytes()) {
+            observer.world.reach(Situation.LISTENER_BEHIND_BUFFER);
+        }
+    }
+
+    private boolean isNext(Change change) {
+        List<Change> unread = journal.between(position, change.version(), scope);
+        return unread != null && unread.size() == 1;
+    }
+
+    private void endContents(Change first, int moment) {
+        inContents = false;
+        List<Change> unread = journal.between(journal.headAt(contentsEnd), first.version(), scope);
+        String key = journal.findDifference(entries, moment - 1, scope);
+        if (unread != null && unread.size() > 1) {
+            requireReset(
+                    "F33", "has missed %s after its contents", unread.get(0).version());
+        } else if (key != null) {
+            requireReset(
+                    "S32",
+                    "has '%s' at %s instead of %s when it receives %s",
+                    key,
+                    entries.getOrDefault(key, Version.ABSENT),
+                    journal.entryAt(key, moment - 1),
+                    first.version());
+        }
+    }
+
+    /** During a load, the store may remove an entry before the listener has received it. */
+    private void checkCanBeRemoved(MapChange<Value> removal) {
+        String key = removal.key();
+        MapChange<Value> last = lastReceived.get(key);
+        observer.check(
+                last == null
+                        || last.versioned().present()
+                        || !last.previous().equals(removal.previous())
+                        || observer.world.store.hasLostCommitsSince(removal.previous())
+                        || mayBeEarly(last),
+                "F35",
+                "receives the removal of '%s' at %s twice",
+                key,
+                removal.previous());
+        if (removal.removalInferred()) {
+            observer.world.reach(Situation.INFERRED_REMOVAL);
+            observer.check(
+                    entries.containsKey(key) || skipsContents || isGuessed(removal),
+                    "F35",
+                    "receives an inferred removal of '%s', which it does not have",
+                    key);
+        } else if (inContents && reloads && entries.containsKey(key) && !observer.isSlow()) {
+            observer.world.reach(Situation.REMOVAL_DURING_RELOAD);
+        }
+    }
+
+    private boolean isGuessed(MapChange<Value> removal) {
+        return expectsGuesses && removal.previous().isAbsent() && !lastReceived.containsKey(removal.key());
+    }
+
+    private void requireReset(String guarantee, String problem, Object... arguments) {
+        observer.check(wasReset.getAsBoolean(), guarantee, problem, arguments);
+        beginContents();
+    }
+
+    private @Nullable Change stored(MapChange<Value> change) {
+        return observer.stored(change.key(), change.versioned().version());
+    }
+
+    // --- the whole copy ---------------------------------------------------------------------------------------------
+
+    /** Checks that the store has had exactly these entries. The last contents may end with removals that the listener did not need. */
+    void checkIsConsistent() {
+        int reached = journal.momentOf(position);
+        int first = inContents ? newestWrite() : reached;
+        for (int moment = first; moment <= journal.now(); moment++) {
+            if (journal.findDifference(entries, moment, scope) == null) {
+                return;
+            }
+        }
+        observer.checkEqualsStore(entries, reached, scope, "F5");
+    }
+
+    private int newestWrite() {
+        return entries.values().stream().mapToInt(journal::momentOf).max().orElse(0);
+    }
+
+    void checkHasReached(int moment) {
+        if (!skipsContents) {
+            observer.checkIsNotBehind(entries, moment, scope, "F33");
+        }
+    }
+
+    void checkAtRest() {
+        if (!skipsContents) {
+            observer.checkEqualsStore(entries, journal.now(), scope, "F5");
+        } else if (!wasReset.getAsBoolean()) {
+            observer.checkEqualsStore(entries, journal.now(), scope, "F42");
+        }
+    }
+}

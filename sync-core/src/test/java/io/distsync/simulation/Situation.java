@@ -1,0 +1,30 @@
+package io.distsync.simulation;
+
+/** The rare situations that checks depend on. The test fails if its seeds stop reaching one of them. */
+enum Situation {
+    /** A listener receives a change that the budget of its node is too small to hold. */
+    LISTENER_BEHIND_BUFFER,
+
+    TAKE_OVER_WITH_REMOVALS,
+    TAKE_OVER_BESIDE_ANOTHER_SHARD,
+    RESET_OF_METHOD,
+    RESET_OF_RESUMED_LISTENER,
+    PREVIOUS_VALUE_IN_RESET,
+    INFERRED_REMOVAL,
+
+    /** An entry that a listener has is removed while the pages of its new contents are read. */
+    REMOVAL_DURING_RELOAD,
+
+    /** The store loses an acknowledged write, but no change that the replica of the writer has received. */
+    LOST_OWN_WRITE,
+
+    STREAM_RESUMED_ON_ANOTHER_NODE,
+    STREAM_REFUSED_TO_RESUME,
+    GAP_OF_SLOW_STREAM,
+    COMMITTED_COMPARE_AND_SET,
+
+    /** A {@code compareAndSet} expects an absent entry, which the preceding call of its node has written. */
+    COMPARE_AND_SET_REFUSED_BY_OWN_WRITE,
+    COMPARE_AND_SET_REFUSED_BY_OTHER_NODE,
+    COMPUTED_REMOVAL
+}
