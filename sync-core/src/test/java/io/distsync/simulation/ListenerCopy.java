@@ -44,6 +44,7 @@ final class ListenerCopy {
     private boolean skipsContents;
     private boolean expectsGuesses;
     private boolean reloads;
+    private boolean lacksEntries;
 
     /** The moment of the first call of the present contents. */
     private int contentsEnd = Journal.NEVER;
@@ -67,7 +68,7 @@ final class ListenerCopy {
 
     /** Discards the entries from before {@link #resumeAt}, as an application must if nothing names their removals. */
     void discardResumedEntries() {
-        entries.keySet().retainAll(lastReceived.keySet());
+        lacksEntries |= entries.keySet().retainAll(lastReceived.keySet());
     }
 
     /** Signals that the node does not know the entries from before {@link #resumeAt}, and infers removals from later keys. */
@@ -90,6 +91,7 @@ final class ListenerCopy {
         expectContents();
         contentsEnd = journal.now();
         reloads = !lastReceived.isEmpty();
+        lacksEntries = false;
         if (skipsContents) {
             entries.clear();
             entries.putAll(journal.entriesAt(contentsEnd, scope));
@@ -316,7 +318,7 @@ final class ListenerCopy {
     }
 
     void checkHasReached(int moment) {
-        if (!skipsContents) {
+        if (!skipsContents && !lacksEntries) {
             observer.checkIsNotBehind(entries, moment, scope, "F33");
         }
     }

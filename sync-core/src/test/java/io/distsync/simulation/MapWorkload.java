@@ -10,7 +10,9 @@ import io.distsync.simulation.StreamObserver.Source;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -26,6 +28,10 @@ final class MapWorkload extends TopicWorkload {
     /** Exceeds the smallest retention. */
     private static final int MAX_RESUMED_CHANGES = 600;
 
+    /** The time in which a resumed subscription reads those changes from a healthy store. */
+    private static final int RESUMING_MILLIS = 5_000;
+
+    private final Map<SimulatedNode, Long> resumedAtMillis = new HashMap<>();
     private final List<StreamObserver> streams = new ArrayList<>();
     private final String padding;
     private boolean filled;
@@ -63,6 +69,7 @@ final class MapWorkload extends TopicWorkload {
         int choice = world.random.nextInt(3);
         Version earlier = journal.headAt((int) Math.max(0, journal.now() - world.between(0, MAX_RESUMED_CHANGES)));
         if (choice == 0 && !isHealthy() && !earlier.isAbsent()) {
+            resumedAtMillis.put(node, world.now());
             return MapObserver.resuming(this, node, map, earlier);
         }
         return choice == 1 ? MapObserver.onReplica(this, node, map) : MapObserver.following(this, node, map);
@@ -171,9 +178,15 @@ final class MapWorkload extends TopicWorkload {
         return "k" + index;
     }
 
-    /** The subscriptions of a node share one feed. A load reads the log for itself if a burst exceeds the smallest budget. */
+    /**
+     * The subscriptions of a node share one feed. A load reads the log for itself if a burst exceeds the smallest budget, and so does a
+     * subscription that is still resuming.
+     */
     @Override
     void checkReads(SimulatedNode node, Counts counts, int changes) {
+        if (resumedAtMillis.getOrDefault(node, 0L) > healthySinceMillis() - RESUMING_MILLIS) {
+            return;
+        }
         int readers = world.sizes.budgetBytes() == Sizes.SMALLEST_BUDGET ? Math.max(1, counts.loads()) : 1;
         check(
                 counts.logChanges() <= readers * changes,

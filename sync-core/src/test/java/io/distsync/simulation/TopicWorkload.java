@@ -28,7 +28,7 @@ abstract class TopicWorkload implements Workload {
     private final Map<SimulatedNode, Counts> countsWhenHealthy = new HashMap<>();
     private int observerCount;
     private int momentWhenHealthy;
-    private boolean healthy;
+    private long healthySinceMillis = Long.MAX_VALUE;
     private boolean stopped;
 
     TopicWorkload(Simulation world, String name) {
@@ -42,7 +42,11 @@ abstract class TopicWorkload implements Workload {
     abstract void checkReads(SimulatedNode node, Counts counts, int changes);
 
     final boolean isHealthy() {
-        return healthy;
+        return healthySinceMillis != Long.MAX_VALUE;
+    }
+
+    final long healthySinceMillis() {
+        return healthySinceMillis;
     }
 
     final boolean isStopped() {
@@ -59,7 +63,7 @@ abstract class TopicWorkload implements Workload {
         Observer observer = opening.get();
         open.add(observer);
         node.process.after(world.between(1_000, MAX_OBSERVER_MILLIS), () -> {
-            if (!healthy && observer.tryClose()) {
+            if (!isHealthy() && observer.tryClose()) {
                 open.remove(observer);
                 observe(node, opening);
             }
@@ -110,7 +114,7 @@ abstract class TopicWorkload implements Workload {
 
     @Override
     public final void expectProgress() {
-        healthy = true;
+        healthySinceMillis = world.now();
         ledger.expectSuccess();
         momentWhenHealthy = journal.now();
         world.nodes.forEach(node -> countsWhenHealthy.put(node, counts(node)));
