@@ -245,6 +245,10 @@ final class ListenerCopy {
     private void endContents(Change first, int moment) {
         inContents = false;
         List<Change> unread = journal.between(journal.headAt(contentsEnd), first.version(), scope);
+        if (mayHoldLostEntries()) {
+            entries.clear();
+            entries.putAll(journal.entriesAt(moment - 1, scope));
+        }
         String key = journal.findDifference(entries, moment - 1, scope);
         if (unread != null && unread.size() > 1) {
             requireReset(
@@ -258,6 +262,11 @@ final class ListenerCopy {
                     journal.entryAt(key, moment - 1),
                     first.version());
         }
+    }
+
+    /** The entries that stand for skipped contents can be lost before the node receives them, which causes no reset. */
+    private boolean mayHoldLostEntries() {
+        return skipsContents && journal.hasLossAfter(contentsEnd);
     }
 
     /** During a load, the store may remove an entry before the listener has received it. */
@@ -326,7 +335,7 @@ final class ListenerCopy {
     void checkAtRest() {
         if (!skipsContents) {
             observer.checkEqualsStore(entries, journal.now(), scope, "F5");
-        } else if (!wasReset.getAsBoolean()) {
+        } else if (!(inContents && mayHoldLostEntries()) && !wasReset.getAsBoolean()) {
             observer.checkEqualsStore(entries, journal.now(), scope, "F42");
         }
     }
