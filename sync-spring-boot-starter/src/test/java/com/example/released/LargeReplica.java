@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Bean;
 /** Holds a replica of 20 MB in a heap of 64 MiB, while another node rewrites a part of it. */
 @Program(
         releases = {"0.3.0", "0.4.0"},
-        retainedHeap = 46,
+        retainedHeap = 45,
         redisMemory = 36)
 public class LargeReplica {
 

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 
 /** Reads a map of many small entries through two replicas, two listener methods and a lambda, which share one copy. */
-@Program(releases = "0.4.0", retainedHeap = 42, redisMemory = 23)
+@Program(releases = "0.4.0", heap = 80, retainedHeap = 48, redisMemory = 31)
 public class SharedLargeMap {
 
     @SyncTopic("devices")
-    record Device(String owner, int battery) {}
+    record Device(String owner, String key) {}
 
     private static final int ENTRIES = 50_000;
     private static final int COMMIT = 250;
+    private static final String KEY = "k".repeat(100);
     private static final String LAST = "device-" + (ENTRIES - 1);
 
     private final Map<String, Integer> calls = new ConcurrentHashMap<>();
@@ -56,7 +57,7 @@ public class SharedLargeMap {
         for (int from = 0; from < ENTRIES; from += COMMIT) {
             IntStream ids = IntStream.range(from, from + COMMIT);
             node.map(Device.class)
-                    .commit(commit -> ids.forEach(id -> commit.put("device-" + id, new Device("owner-" + id, 100))));
+                    .commit(commit -> ids.forEach(id -> commit.put("device-" + id, new Device("owner-" + id, KEY))));
         }
     }
 
@@ -73,7 +74,7 @@ public class SharedLargeMap {
     private void count(String channel, String id, @Nullable Device device) {
         int count = calls.merge(channel, 1, Integer::sum);
         if (id.equals(LAST)) {
-            print(channel, "call " + count + " has " + device);
+            print(channel, "call " + count + " has " + (device == null ? null : device.owner()));
         }
     }
 
@@ -83,10 +84,12 @@ public class SharedLargeMap {
                 Version.ABSENT,
                 changes -> changes.forEach(change ->
                         count("lambda", change.key(), change.versioned().value())));
-        await("call 50000 has Device[owner=owner-49999, battery=100]", "method", "previous", "lambda");
+        await("call 50000 has owner-49999", "method", "previous", "lambda");
         devices.remove(LAST);
         await("call 50001 has null", "method", "previous", "lambda");
-        replicas.forEach(replica ->
-                print("result", replica.size() + " " + replica.get("device-7").map(Transcript::text)));
+        replicas.forEach(replica -> print(
+                "result",
+                replica.size() + " "
+                        + replica.get("device-7").map(device -> device.value().owner())));
     }
 }

@@ -22,7 +22,7 @@ import org.springframework.context.event.EventListener;
 public class SlowLoad {
 
     /** The time for which the listener stays blocked if no event announces the load. */
-    private static final Duration ANNOUNCEMENT = Duration.ofSeconds(20);
+    private static final Duration ANNOUNCEMENT = Duration.ofSeconds(10);
 
     private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
     private final ApplicationAvailability availability;
