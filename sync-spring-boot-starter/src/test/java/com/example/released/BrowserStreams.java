@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Sends a map, a filtered prefix and an entry to browsers, and resumes a stream after a lost connection. */
-@Program(releases = "0.4.0", web = true, retainedHeap = 27)
+@Program(releases = "0.4.0", web = true, retainedHeap = 23)
 @RestController
 public class BrowserStreams {
 

@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.springframework.context.annotation.Bean;
 
-/** Holds a replica of 20 MB in a heap of 64 MiB, while another node rewrites a part of it. */
+/** Holds a replica of 20 MB in a heap of 80 MiB, while another node rewrites a part of it. */
 @Program(
         releases = {"0.3.0", "0.4.0"},
-        retainedHeap = 45,
+        heap = 80,
+        retainedHeap = 42,
         redisMemory = 36)
 public class LargeReplica {
 

@@ -33,7 +33,7 @@ public @interface Program {
     int heap() default 64;
 
     /** The ceiling of each {@linkplain Transcript#measureHeap() measurement} of the heap, including Spring's own objects. */
-    int retainedHeap() default 22;
+    int retainedHeap() default 19;
 
     /** The ceiling of the memory that the run leaves in Redis. */
     int redisMemory() default 3;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 
 /** Reads a map of many small entries through two replicas, two listener methods and a lambda, which share one copy. */
-@Program(releases = "0.4.0", heap = 80, retainedHeap = 48, redisMemory = 31)
+@Program(releases = "0.4.0", heap = 80, retainedHeap = 45, redisMemory = 31)
 public class SharedLargeMap {
 
     @SyncTopic("devices")

@@ -51,6 +51,9 @@ public final class Transcript {
     /** Precedes the jar or directory of a module. */
     public static final String LOADED = "loaded ";
 
+    /** The objects of the JVM itself, whose size differs between JDKs. */
+    private static final long JVM_HEAP = liveHeap();
+
     private static final Map<String, CompletableFuture<Boolean>> printed = new ConcurrentHashMap<>();
 
     private Transcript() {}
@@ -137,11 +140,14 @@ public final class Transcript {
         return printed.computeIfAbsent(line, absent -> new CompletableFuture<>());
     }
 
-    /** Prints the size of the heap after a full collection. */
+    /** Prints the size of the objects that the program and its libraries retain. */
     static void measureHeap() {
+        System.out.println(RETAINED + (liveHeap() - JVM_HEAP));
+    }
+
+    private static long liveHeap() {
         System.gc();
-        Runtime runtime = Runtime.getRuntime();
-        System.out.println(RETAINED + (runtime.totalMemory() - runtime.freeMemory()));
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
     /** Omits the epoch and the link of the version, which differ between runs. */
