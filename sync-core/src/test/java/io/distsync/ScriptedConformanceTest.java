@@ -1,9 +1,9 @@
 package io.distsync;
 
-import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.prerequisite.Prerequisite.DEFAULT_PAYLOAD_LIMIT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.BackendFixture;

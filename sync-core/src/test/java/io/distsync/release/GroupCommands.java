@@ -5,7 +5,7 @@ import java.util.List;
 /** The commands for commits that reach the store in one call. */
 interface GroupCommands {
 
-    /** @param checked whether the commit checks the version of the entry */
+    /** One commit, which checks the version of its entry if it is {@code checked}. */
     record Increment(String topic, String key, boolean checked) {}
 
     /** Sends one commit for each increment, without waiting for the earlier ones. Fails unless all are applied. */

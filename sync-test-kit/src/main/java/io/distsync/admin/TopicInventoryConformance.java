@@ -1,8 +1,8 @@
 package io.distsync.admin;
 
-import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.prerequisite.Prerequisite.PURGE;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;

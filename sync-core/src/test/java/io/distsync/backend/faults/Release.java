@@ -95,8 +95,9 @@ public record Release(String name) {
      * without the current starter, whose services its core would load.
      */
     public String classPath() {
-        List<Path> omitted =
-                equals(CURRENT) ? List.of() : Library.STARTER.loadedFrom().stream().toList();
+        List<Path> omitted = equals(CURRENT)
+                ? List.of()
+                : Library.STARTER.loadedFrom().stream().toList();
         Map<Path, Path> replacements = new HashMap<>();
         for (Library library : Library.values()) {
             library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));

@@ -5,14 +5,12 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.SyncService;
-import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
 import io.distsync.testsupport.ChildJvm;
-import io.distsync.testsupport.docs.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -21,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,11 +30,6 @@ final class BrowserNode {
 
     private static final Pattern PORT = Pattern.compile(BrowserApplication.LISTENING + "(\\d+)\\.");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-
-    private static final Map<String, Class<?>> MODULES = Map.of(
-            "sync-core", SyncService.class,
-            "sync-raft", RaftSyncBackend.class,
-            "sync-spring-boot-starter", SyncStream.class);
 
     private final String name;
     private final Path log;
@@ -64,20 +56,9 @@ final class BrowserNode {
         return new BrowserNode("current", CLASS_PATH, redisPort, directory);
     }
 
-    static BrowserNode ofRelease(String release, int redisPort, Path directory) throws IOException, URISyntaxException {
-        Path jars = Repository.root().resolve("sync-core/src/test/resources/releases");
-        List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator, -1)));
-        for (Map.Entry<String, Class<?>> module : MODULES.entrySet()) {
-            URI current = module.getValue()
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI();
-            entries.set(
-                    entries.indexOf(Path.of(current).toString()),
-                    jars.resolve(module.getKey() + "-" + release + ".jar").toString());
-        }
-        return new BrowserNode(release, String.join(File.pathSeparator, entries), redisPort, directory);
+    static BrowserNode ofRelease(Release release, int redisPort, Path directory) throws IOException {
+        String classPath = release.classPath() + File.pathSeparator + release.location(Library.STARTER);
+        return new BrowserNode(release.name(), classPath, redisPort, directory);
     }
 
     void awaitStart() {

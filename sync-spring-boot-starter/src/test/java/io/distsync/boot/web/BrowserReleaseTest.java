@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.web.BrowserApplication.Source;
 import io.distsync.testsupport.random.RandomTrials;
@@ -18,7 +20,6 @@ import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URISyntaxException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -54,7 +54,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 @ServerTest
 @ParameterizedClass(name = "release {0}")
-@ValueSource(strings = "0.4.0")
+@MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
 class BrowserReleaseTest {
 
@@ -68,7 +68,7 @@ class BrowserReleaseTest {
     private static final String LAST_EVENT_ID = "Last-Event-ID";
 
     @Parameter
-    String release;
+    Release release;
 
     private RedisServer redis;
     private SyncBackend backend;
@@ -76,8 +76,12 @@ class BrowserReleaseTest {
     private BrowserNode published;
     private BrowserNode current;
 
+    static List<Release> releases() {
+        return Release.since("0.4.0", Library.STARTER);
+    }
+
     @BeforeParameterizedClassInvocation(injectArguments = false)
-    void start(@TempDir Path directory) throws IOException, URISyntaxException {
+    void start(@TempDir Path directory) throws IOException {
         redis = RedisServer.start(Durability.NONE);
         published = BrowserNode.ofRelease(release, redis.port(), directory);
         current = BrowserNode.ofThisBuild(redis.port(), directory);
