@@ -140,8 +140,11 @@ abstract class OverflowConformance {
             awaitCurrent(handle);
             handle.onChange(change -> delivered.add(new WeakReference<>(change.value())));
             handle.onChange(change -> deliveredToSecond.incrementAndGet());
-            nodes().rivalBurst(topic, 900, 900);
-            eventually().untilAsserted(() -> assertThat(delivered).hasSize(900));
+            // A longer burst could leave the log before a feed that polls has read it.
+            for (int written : List.of(225, 450, 675, 900)) {
+                nodes().rivalBurst(topic, 225, written);
+                eventually().untilAsserted(() -> assertThat(delivered).hasSize(written));
+            }
             eventually().untilAsserted(() -> assertThat(deliveredToSecond).hasValue(900));
             eventually().untilAsserted(() -> {
                 System.gc();
