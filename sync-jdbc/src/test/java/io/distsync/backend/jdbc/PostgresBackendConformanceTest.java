@@ -1,8 +1,8 @@
 package io.distsync.backend.jdbc;
 
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 

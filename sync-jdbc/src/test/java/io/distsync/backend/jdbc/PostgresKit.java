@@ -1,9 +1,9 @@
 package io.distsync.backend.jdbc;
 
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
+import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;

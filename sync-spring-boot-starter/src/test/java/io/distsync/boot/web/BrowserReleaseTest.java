@@ -56,6 +56,7 @@ import tools.jackson.databind.node.ObjectNode;
 @ParameterizedClass(name = "release {0}")
 @MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit sets the release and calls start() first.
 class BrowserReleaseTest {
 
     /** Each {@link Source} shows at least one of these keys. The last one needs escapes. */
