@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
@@ -14,6 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(
         packages = {"io.distsync.backend.jdbc", "io.distsync.boot.jdbc", "io.distsync.transaction.jdbc"},
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow") // The engine of ArchUnit ignores the tags of Jupiter.
 class JdbcArchitectureTest {
 
     @ArchTest

@@ -15,6 +15,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
@@ -29,6 +30,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Enforces the conventions for auto-configurations and optional dependencies. */
 @AnalyzeClasses(packages = "io.distsync.boot", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow") // The engine of ArchUnit ignores the tags of Jupiter.
 class StarterArchitectureTest {
 
     private static final String[] MODES = {
