@@ -1,4 +1,6 @@
 <configuration>
+  <!-- The tests of sync-core have a file of the same name, which Logback would report at every start. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{30} - %msg%n</pattern>
