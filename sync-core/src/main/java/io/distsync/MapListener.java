@@ -1,6 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.FeedState;
+import io.distsync.internal.value.DefaultMethods;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,9 @@ public interface MapListener<V> {
      * write for each entry that is new to the listener, and an {@linkplain MapChange#removalInferred inferred} delete for each
      * entry that has vanished.
      */
-    default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {}
+    default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {
+        DefaultMethods.reached(this, "onSnapshot");
+    }
 
     /**
      * Receives the changes of one commit. On a topic that logs keys only, they carry no values; see {@link MapChange}.
@@ -34,7 +37,9 @@ public interface MapListener<V> {
      * Signals that the listener has missed the changes between two positions, because the log was trimmed, lost or
      * rewound before the listener had received them, or because it overflowed an explicit listener buffer. A snapshot follows, except in the log scope.
      */
-    default void onReset(Version from, Version to) throws Exception {}
+    default void onReset(Version from, Version to) throws Exception {
+        DefaultMethods.reached(this, "onReset");
+    }
 
     /** Receives the new feed state, which indicates whether the delivered data is current. */
     default void onState(FeedState state) throws Exception {}

@@ -268,6 +268,28 @@ public interface SyncMap<V> extends AutoCloseable {
      */
     Subscription follow(Scope scope, Version after, MapListener<V> listener);
 
+    /**
+     * Calls the listener with the entries, and then with the changes of each commit. This method waits for the map as the first read of a
+     * {@link #replica} does, so the listener receives each change after its return. All such listeners share one copy of the map.
+     *
+     * <pre>{@code
+     * orders.onChange(changes -> changes.forEach(change -> show(change.key())));
+     * }</pre>
+     *
+     * @throws IllegalArgumentException if the topic logs keys only
+     * @since 0.5.0
+     */
+    default Subscription onChange(MapListener<V> listener) {
+        MapReplica<V> replica = replica();
+        try {
+            replica.onChange(listener);
+        } catch (RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+        return replica::close;
+    }
+
     /** Opens a handle to a live local copy of all entries. All handles share one copy. */
     MapReplica<V> replica();
 

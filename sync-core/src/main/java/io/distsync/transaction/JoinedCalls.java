@@ -5,10 +5,12 @@ import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StagingArea;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.StaleTokenException;
+import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.HeldTopics.Lock;
 import io.distsync.internal.message.Text;
@@ -20,6 +22,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -231,6 +234,7 @@ final class JoinedCalls {
         private final Access access;
         private final @Nullable StagingArea area;
         private final long startedNanos;
+        private final Map<String, Payload> readPayloads = new HashMap<>();
         private boolean needsLock;
         private long waitedNanos;
 
@@ -267,9 +271,13 @@ final class JoinedCalls {
                 waitedNanos = nanos() - before;
                 needsLock = false;
             }
-            return access == Access.READ_WITHOUT_MOVING
+            Page page = access == Access.READ_WITHOUT_MOVING
                     ? store.readWithoutMoving(topic, selection)
                     : store.read(topic, selection);
+            if (access == Access.WRITE && selection instanceof Selection.Keys) {
+                page.entries().forEach(entry -> readPayloads.put(entry.key(), entry.payload()));
+            }
+            return page;
         }
 
         @Override
@@ -277,11 +285,13 @@ final class JoinedCalls {
             requireActive();
             CommitResult result = acquiring(locksOf(commit), () -> store.commit(commit));
             needsLock = false;
+            ProvisionalCommits commits =
+                    commitsByTopic.computeIfAbsent(commit.topic(), topic -> new ProvisionalCommits(map));
             if (result instanceof CommitResult.Committed committed) {
-                commitsByTopic
-                        .computeIfAbsent(commit.topic(), topic -> new ProvisionalCommits(map))
-                        .add(committed.outcomes(), Duration.ofNanos(map.time().nanos() - startedNanos));
+                commits.add(committed.outcomes(), Duration.ofNanos(map.time().nanos() - startedNanos));
             }
+            commits.add(Findings.of(commit, result, readPayloads::get));
+            readPayloads.clear();
             return result;
         }
     }

@@ -1,6 +1,7 @@
 package io.distsync.transaction;
 
 import io.distsync.backend.Change;
+import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.service.RecipeMap;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProvisionalCommits {
 
-    private record Item(List<@Nullable Change> changes, long link, Duration elapsed) {}
+    private record Item(long link, Runnable acknowledgement) {}
 
     private final RecipeMap<?> map;
     private final Deque<Item> items = new ArrayDeque<>();
@@ -31,7 +32,15 @@ final class ProvisionalCommits {
             retainThrough(changes.get(0).previousLink());
             boolean hasViews = map.topic().options().logPayloads();
             long link = changes.get(changes.size() - 1).version().link();
-            items.add(new Item(hasViews ? outcomes : List.of(), link, elapsed));
+            List<@Nullable Change> shown = hasViews ? outcomes : List.of();
+            items.add(new Item(link, () -> map.acknowledge(shown, elapsed)));
+        }
+    }
+
+    void add(Findings found) {
+        if (!found.isEmpty() && map.topic().options().logPayloads()) {
+            retainThrough(found.head().link());
+            items.add(new Item(found.head().link(), () -> map.acknowledge(found)));
         }
     }
 
@@ -43,6 +52,6 @@ final class ProvisionalCommits {
     }
 
     void acknowledge() {
-        items.forEach(item -> map.acknowledge(item.changes(), item.elapsed()));
+        items.forEach(item -> item.acknowledgement().run());
     }
 }

@@ -2,15 +2,13 @@ package io.distsync.boot;
 
 import io.distsync.MapChange;
 import io.distsync.SyncMap;
-import io.distsync.backend.Change;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.read.ViewReader;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
 
@@ -32,6 +30,7 @@ final class MapEmitter<V> {
 
     void start() {
         sink.onRequest(count -> reader.wake()).onDispose(reader::wake);
+        reader.continueFromLog();
         reader.start(this::step);
     }
 
@@ -60,24 +59,12 @@ final class MapEmitter<V> {
         if (reader.lacksValues()) {
             throw new UndecodableStateException("topic '" + topic + "' has an entry that cannot be decoded");
         }
-        Map<String, MapChange<V>> entries = new TreeMap<>();
-        while (!reader.isConsistent() && !reader.hasGap()) {
-            ViewReader.Batch<V> batch = reader.scan();
-            batch = batch == null ? reader.poll() : batch;
-            if (batch != null) {
-                changesOf(batch)
-                        .forEach(change -> entries.put(
-                                change.key(),
-                                new MapChange<>(change.key(), change.versioned(), Version.ABSENT, Change.Cause.WRITE)));
-                end = batch.end();
-            }
+        List<MapChange<V>> entries = new ArrayList<>();
+        for (ViewReader.Batch<V> page = reader.scan(); page != null; page = reader.scan()) {
+            page.changes().forEachRemaining(entries::add);
         }
-        if (reader.isConsistent()) {
-            position = end;
-            sink.next(entries.values().stream()
-                    .filter(entry -> entry.versioned().present())
-                    .toList());
-        }
+        position = end;
+        sink.next(Collections.unmodifiableList(entries));
         return true;
     }
 

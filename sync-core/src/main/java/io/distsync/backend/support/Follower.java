@@ -9,6 +9,8 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.message.Text;
@@ -123,7 +125,7 @@ public final class Follower implements Subscription {
             LogReader history,
             Scheduler scheduler) {
         this(topic, state, history, scheduler, new MemoryBudget(), PAGE_SIZE);
-        var unused = subscribe(after, scope, listener);
+        var unused = subscribe(after, scope, listener, null); // The other subscriptions have other feeds.
     }
 
     /** Creates a follower without subscriptions. */
@@ -143,7 +145,13 @@ public final class Follower implements Subscription {
 
     /** Adds a subscription. Closing it waits for a callback that is running on another thread. */
     Subscription subscribe(Version after, Scope scope, ChangeListener listener) {
-        GuardedListener guarded = new GuardedListener(feed.source().topic(), listener);
+        return subscribe(
+                after, scope, listener, listener instanceof MergingListener merging ? merging.observer() : null);
+    }
+
+    private Subscription subscribe(
+            Version after, Scope scope, ChangeListener listener, @Nullable FeedObserver observer) {
+        GuardedListener guarded = new GuardedListener(feed.source().topic(), listener, observer);
         Watcher watcher = new Watcher(
                 feed,
                 Objects.requireNonNull(after, "after"),
@@ -174,7 +182,7 @@ public final class Follower implements Subscription {
             List<Watcher> due = Objects.requireNonNullElse(unstarted, List.of());
             unstarted = null;
             due.stream()
-                    .filter(watcher -> watcher.phase() != Watcher.Phase.CLOSED)
+                    .filter(watcher -> watcher.phase() != MergingListener.Phase.CLOSED)
                     .forEach(watchers::add);
         });
     }
@@ -333,6 +341,7 @@ public final class Follower implements Subscription {
         do {
             runSteps();
             watchers.advanceWaiting();
+            watchers.reportPosition(feed.sequencer().position());
             watchers.reportState(feed.state()); // a callback may complete a read and so add a step
         } while (hasSteps());
         eventThread = null;

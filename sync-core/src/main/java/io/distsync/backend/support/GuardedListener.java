@@ -1,11 +1,13 @@
 package io.distsync.backend.support;
 
 import io.distsync.backend.ChangeListener;
+import io.distsync.internal.backend.feed.FeedObserver;
 import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.internal.log.LogEvent;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,16 +19,33 @@ final class GuardedListener {
 
     private final String topic;
     private final ChangeListener listener;
+    private final @Nullable FeedObserver observer;
     private final ReentrantLock calling = new ReentrantLock();
     private volatile boolean muted;
 
-    GuardedListener(String topic, ChangeListener listener) {
+    GuardedListener(String topic, ChangeListener listener, @Nullable FeedObserver observer) {
+        this.observer = observer;
         this.topic = topic;
         this.listener = Objects.requireNonNull(listener, "listener");
     }
 
     boolean mergesChanges() {
         return listener instanceof MergingListener;
+    }
+
+    String prefix() {
+        return listener instanceof MergingListener merging ? merging.prefix() : "";
+    }
+
+    @Nullable
+    FeedObserver observer() {
+        return observer;
+    }
+
+    void onPhase(MergingListener.Phase phase) {
+        if (observer != null) {
+            call((target, next) -> ((MergingListener) target).onPhase(next), phase);
+        }
     }
 
     boolean wantsPayloads() {

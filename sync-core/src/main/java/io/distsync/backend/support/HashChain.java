@@ -2,6 +2,7 @@ package io.distsync.backend.support;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.RequestId;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Version;
 
 /**
@@ -56,7 +57,7 @@ public final class HashChain {
 
     /** Returns whether a reader at the position has nothing more to read up to the head. */
     static boolean hasReached(Version position, Version head) {
-        return !head.isNewerThan(position) || samePosition(head, position);
+        return Commits.hasReached(position, head);
     }
 
     private static long mix(long z) {

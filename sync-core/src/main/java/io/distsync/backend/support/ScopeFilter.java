@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class ScopeFilter {
 
     private final Scope scope;
+    private final String prefix;
 
     /** The last delivered version of each key that is known to exist. */
     private final Map<String, Version> versions = new HashMap<>(0);
 
-    ScopeFilter(Scope scope) {
+    /** @param prefix the start of the keys that the pages of all entries need */
+    ScopeFilter(Scope scope, String prefix) {
+        this.prefix = prefix;
         this.scope = scope;
     }
 
@@ -37,7 +40,7 @@ final class ScopeFilter {
     Selection page(@Nullable String afterKey, int size) {
         return scope instanceof Scope.Keys keys
                 ? Selection.keys(List.copyOf(keys.keys()))
-                : new Selection.Range("", afterKey, size, Selection.Order.ASCENDING);
+                : new Selection.Range(prefix, afterKey, size, Selection.Order.ASCENDING);
     }
 
     /** Notes the first page of a snapshot that the listener receives. */

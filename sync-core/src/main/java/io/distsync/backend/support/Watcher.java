@@ -8,6 +8,8 @@ import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.backend.feed.MergingListener.Phase;
 import io.distsync.internal.concurrent.SharedQueue;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -39,16 +41,6 @@ final class Watcher {
      * entries of a rewound history, which no change would ever correct. A position ahead of the feed may be lost too. If the feed
      * reads the log to its end and still has not arrived, the watcher asks the log itself.
      */
-
-    enum Phase {
-        READING,
-
-        /** Waits until the feed has reached the position and the heads of the pages. */
-        WAITING,
-
-        JOINED,
-        CLOSED
-    }
 
     private final SharedFeed feed;
     private final Sequencer sequencer;
@@ -89,7 +81,7 @@ final class Watcher {
         this.feed = feed;
         this.sequencer = feed.sequencer();
         this.position = after;
-        this.scope = new ScopeFilter(scope);
+        this.scope = new ScopeFilter(scope, listener.prefix());
         this.listener = listener;
         this.reader = new RetryingReader(events, scheduler, feed::logReadFailure);
         this.onProgress = onProgress;
@@ -103,7 +95,13 @@ final class Watcher {
         return scope.keys();
     }
 
+    @Nullable
+    FeedObserver observer() {
+        return listener.observer();
+    }
+
     void start() {
+        listener.onPhase(phase);
         if (!scope.hasSnapshots() || !position.isAbsent()) {
             readLog();
         } else {
@@ -391,6 +389,7 @@ final class Watcher {
         if (next != phase) {
             phase = next;
             onProgress.accept(this);
+            listener.onPhase(next);
         }
     }
 

@@ -4,16 +4,19 @@ import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.History;
 import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.backend.feed.FeedObserver;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watchers of one topic. This class routes the {@link SharedFeed} to those that have joined it. Watchers of keys are indexed by key,
@@ -29,10 +32,17 @@ final class Watchers implements SharedFeed.Listener {
     private final List<Watcher> ofTopic = new ArrayList<>(1);
     private final Map<String, Set<Watcher>> byKey = new HashMap<>(0);
     private final Queue<Watcher> unreported = new ArrayDeque<>(1);
+
+    /** The number of watchers of each observer. There is one observer for each service. */
+    private final Map<FeedObserver, Integer> watchersByObserver = new LinkedHashMap<>(2);
+
+    private FeedObserver[] observers = {};
+
     private FeedState reportedState = FeedState.RESYNCING;
 
     void add(Watcher watcher) {
         all.add(watcher);
+        count(watcher.observer(), 1);
         unreported.add(watcher);
         watcher.start();
     }
@@ -46,10 +56,17 @@ final class Watchers implements SharedFeed.Listener {
         switch (watcher.phase()) {
             case JOINED -> index(watcher);
             case WAITING -> waiting.add(watcher);
-            case CLOSED -> all.remove(watcher);
+            case CLOSED -> count(all.remove(watcher) ? watcher.observer() : null, -1);
             case READING -> {}
         }
         unreported.add(watcher);
+    }
+
+    private void count(@Nullable FeedObserver observer, int added) {
+        if (observer != null) {
+            watchersByObserver.merge(observer, added, (count, more) -> count + more == 0 ? null : count + more);
+            observers = watchersByObserver.keySet().toArray(FeedObserver[]::new);
+        }
     }
 
     private void index(Watcher watcher) {
@@ -81,6 +98,15 @@ final class Watchers implements SharedFeed.Listener {
             for (Watcher watcher : ofKeysIn(commit)) {
                 watcher.deliver(commit);
             }
+        }
+        if (waiting.isEmpty()) { // A waiting watcher receives the commit at the end of the event.
+            reportPosition(Commits.end(commit));
+        }
+    }
+
+    void reportPosition(Version position) {
+        for (FeedObserver observer : observers) {
+            observer.onPosition(position);
         }
     }
 

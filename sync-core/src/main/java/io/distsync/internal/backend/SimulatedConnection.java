@@ -17,6 +17,8 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a store in memory appear remote, for tests. Only bytes pass in either direction. A reply arrives on another thread after
@@ -85,7 +88,9 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        DelayedListener delayed = new DelayedListener(Objects.requireNonNull(listener, "listener"));
+        DelayedListener delayed = listener instanceof MergingListener merging
+                ? new DelayedMergingListener(merging)
+                : new DelayedListener(Objects.requireNonNull(listener, "listener"));
         Subscription source = super.follow(topic, after, scope, delayed);
         Subscription subscription = () -> {
             source.close();
@@ -182,7 +187,41 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
         }
     }
 
-    private final class DelayedListener implements ChangeListener {
+    private record DelayedObserver(FeedObserver target, Scheduler scheduler, Duration delay) implements FeedObserver {
+
+        @Override
+        public void onPosition(Version position) {
+            scheduler.schedule(() -> target.onPosition(position), delay);
+        }
+    }
+
+    private final class DelayedMergingListener extends DelayedListener implements MergingListener {
+
+        private final MergingListener merging;
+
+        DelayedMergingListener(MergingListener target) {
+            super(target);
+            this.merging = target;
+        }
+
+        @Override
+        public String prefix() {
+            return merging.prefix();
+        }
+
+        @Override
+        public @Nullable FeedObserver observer() {
+            FeedObserver observer = merging.observer();
+            return observer == null ? null : new DelayedObserver(observer, scheduler, feedDelay);
+        }
+
+        @Override
+        public void onPhase(Phase phase) {
+            send(() -> merging.onPhase(phase));
+        }
+    }
+
+    private class DelayedListener implements ChangeListener {
 
         private final ChangeListener target;
         private final ReentrantLock delivering = new ReentrantLock();
@@ -219,7 +258,7 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
             deliver(() -> {});
         }
 
-        private void send(Runnable event) {
+        final void send(Runnable event) {
             scheduler.schedule(() -> deliver(event), feedDelay);
         }
 

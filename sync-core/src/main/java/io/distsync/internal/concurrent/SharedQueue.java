@@ -108,6 +108,11 @@ public final class SharedQueue<E> {
             return next < items.tail && !closed;
         }
 
+        /** Returns whether the queue has dropped an unread item. Another thread than the reader may receive an outdated result. */
+        public boolean hasOverflowed() {
+            return next < items.head;
+        }
+
         /** Returns the number of published items that are still unread. */
         public long lag() {
             return closed ? 0 : Math.max(0, items.tail - next);

@@ -1,6 +1,7 @@
 package io.distsync.internal.context;
 
 import io.distsync.backend.Change;
+import io.distsync.internal.backend.feed.Findings;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ public interface LocalView {
     @Nullable
     CachedEntry known();
 
-    /** Shows the changes of a commit of this node, unless the feed has already delivered them. */
-    void acknowledged(List<@Nullable Change> outcomes);
+    /** Returns true only if all views already show a position, as they do in local mode. This method acquires no lock. */
+    boolean shows(Version position);
+
+    /** Shows the result of a commit of this node, unless the feed has already delivered it. */
+    void acknowledged(List<@Nullable Change> outcomes, Findings found);
 }

@@ -112,11 +112,25 @@ public record TopicFormat<T>(
 
     /** Returns the value as another node would decode it, or the value itself if it cannot be stored as bytes. */
     public T decodedCopy(T value) {
+        return copiesOf(value).get();
+    }
+
+    /** Returns a source of {@linkplain #decodedCopy copies} of the value as it is now. */
+    public Supplier<T> copiesOf(T value) {
         try {
-            return decode(
-                    limits.serializes() ? encodeMutable(value) : RoundTrips.encodeWithoutLoss(values.wrapped(), value));
+            byte[] bytes =
+                    limits.serializes() ? encodeMutable(value) : RoundTrips.encodeWithoutLoss(values.wrapped(), value);
+            return () -> decodeOrElse(bytes, value);
         } catch (RuntimeException e) {
-            return value; // A write of such a value reports the reason.
+            return () -> value; // A write of such a value reports the reason.
+        }
+    }
+
+    private T decodeOrElse(byte[] bytes, T fallback) {
+        try {
+            return decode(bytes);
+        } catch (RuntimeException e) {
+            return fallback;
         }
     }
 

@@ -1,20 +1,16 @@
 package io.distsync.internal.read;
 
-import io.distsync.MapChange;
 import io.distsync.MapListener;
-import io.distsync.backend.Change.Cause;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.MethodListener.Calls;
 import io.distsync.internal.context.MethodListener.Demand;
 import io.distsync.internal.context.MethodListener.Duty;
-import io.distsync.internal.context.TopicFormat;
-import io.distsync.internal.read.KeptEntries.Step;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,133 +25,127 @@ final class ChangeCalls<V> {
      * and with the latest removals, and then continues with the changes after that position.
      */
 
+    /** The number of removals that a listener receives again when it takes over. */
+    private static final int MAX_REMOVALS = 1_000;
+
     private static final Demand OF_LAMBDA = new Demand(Calls.CHANGE, "", true, false);
 
-    private final ListenerTask task;
+    private final ListenerTask<V> task;
     private final MapListener.WithPrevious<V> listener;
     private final Demand demand;
     private final @Nullable Duty duty;
-    private final @Nullable KeptEntries<V> kept;
 
-    /** The version up to which the changes are old: the listener has received them, or they precede its start. */
-    private @Nullable Version passed;
+    /** The latest removals of keys that are still absent, oldest first. Only for a listener with a duty. */
+    private final Map<String, Delta<V>> removals = new LinkedHashMap<>();
 
-    private boolean hasContents;
+    private Version removalsKnownAfter = Version.ABSENT;
     private Version reportedGap = Version.ABSENT;
 
-    /** The change for {@link Calls#LATEST_STATE}, which waits until no newer one is available. */
-    private @Nullable Step<V> latest;
+    /** The version up to which the listener has received the changes, or {@code null} before its first contents. */
+    private @Nullable Version passed;
 
-    private Map<String, String> latestHeaders = Map.of();
-
-    ChangeCalls(TopicFormat<V> format, ListenerTask task, MapListener.WithPrevious<V> listener) {
+    ChangeCalls(ListenerTask<V> task, MapListener.WithPrevious<V> listener) {
         this.task = task;
         this.listener = listener;
         this.demand = listener instanceof MethodListener<V> method ? method.demand() : OF_LAMBDA;
         this.duty = listener instanceof MethodListener<V> method ? method.duty() : null;
-        this.kept = demand.takesPrevious() || duty != null
-                ? new KeptEntries<>(format, demand.takesPrevious(), duty != null)
-                : null;
-        if (duty != null) {
-            duty.wakeWith(task::wake);
-        }
     }
 
-    Demand demand() {
-        return demand;
+    static Range rangeOf(Demand demand) {
+        return demand.isForState() ? Range.STATE : Range.ofPrefix(demand.prefix());
     }
 
-    void onCommit(MapItem.Changes<V> commit) {
+    static Pace paceOf(Demand demand) {
+        return demand.calls() == Calls.LATEST_STATE
+                ? Pace.LATEST_STATE
+                : demand.isForState() ? Pace.STATES : Pace.COMMITS;
+    }
+
+    static boolean needsValues(MapListener<?> listener) {
+        return listener instanceof MethodListener<?> method
+                ? method.demand().takesPrevious() || method.duty() != null
+                : listener instanceof MapListener.WithPrevious;
+    }
+
+    boolean skipsContents() {
+        return demand.laterOnly();
+    }
+
+    void onCommit(Step.Commit<V> commit) {
         passed = commit.end();
-        accept(commit.changes(), commit.headers(), change -> true);
+        commit.changes().forEach(this::remember);
+        call(commit.changes(), commit.headers());
     }
 
-    /** @param changes the changes that lead to the snapshot. After a rewind, they include writes that are old */
-    void onSnapshot(List<MapItem.Changed<V>> changes, Version head) {
-        Version old = Objects.requireNonNullElse(passed, head);
-        passed = head;
-        if (kept != null && !hasContents) {
-            kept.startAt(head);
+    /** @param changes the changes that lead to the contents. After a rewind, they include writes that are old */
+    void onContents(List<Delta<V>> changes, Version position) {
+        Version old = passed == null ? task.cursor.firstPosition() : passed;
+        boolean isStart = passed == null && position.equals(old);
+        if (passed == null && position.revision() > 0) {
+            removalsKnownAfter = position;
         }
-        hasContents = true;
-        accept(
-                changes,
-                Map.of(),
-                change -> !demand.laterOnly()
-                        || change.cause() != Cause.WRITE
-                        || change.value().version().isNewerThan(old));
+        passed = position;
+        changes.forEach(this::remember);
+        if (demand.laterOnly()) {
+            changes.removeIf(change ->
+                    isStart || (change.cell().present() && !change.version().isNewerThan(old)));
+        }
+        call(changes, Map.of());
     }
 
-    /** A load that never ends still marks the start of the listener. */
-    void onSnapshotAbandoned(Version head) {
-        passed = Objects.requireNonNullElse(passed, head);
-    }
-
-    private void accept(
-            List<MapItem.Changed<V>> changes, Map<String, String> headers, Predicate<MapItem.Changed<V>> isWanted) {
-        List<Step<V>> steps = new ArrayList<>();
-        for (MapItem.Changed<V> change : changes) {
-            if (demand.selects(change.key())) {
-                Step<V> step = kept == null ? new Step<>(change, null) : kept.apply(change);
-                if (isWanted.test(change)) {
-                    steps.add(step);
-                }
+    private void remember(Delta<V> change) {
+        if (demand.takesPrevious()) {
+            change.cell().preserve(task.cursor.view.format);
+        }
+        if (duty != null) {
+            removals.remove(change.key());
+            if (!change.cell().present()) {
+                removals.put(change.key(), demand.takesPrevious() ? change : change.withoutReplaced());
+            }
+            if (removals.size() > MAX_REMOVALS) {
+                Delta<V> oldest = removals.values().iterator().next();
+                removals.remove(oldest.key());
+                removalsKnownAfter = oldest.version();
             }
         }
-        if (demand.calls() != Calls.LATEST_STATE) {
-            call(steps, headers);
-            return;
-        }
-        for (Step<V> step : steps) {
-            latest = latest == null ? step : new Step<>(step.change(), latest.replaced());
-            latestHeaders = headers;
-        }
-    }
-
-    /** Delivers the latest state, if one is waiting. Returns whether it was. */
-    boolean flush() {
-        Step<V> waiting = latest;
-        latest = null;
-        if (waiting != null) {
-            call(List.of(waiting), latestHeaders);
-        }
-        return waiting != null;
     }
 
     /** Delivers the contents for each term or shard that the node has gained. */
     void takeOverIfDue() {
-        // A waiting state goes first, to the shards that the node had before.
-        if (duty != null && kept != null && hasContents && latest == null) {
-            duty.takeOver(() -> callWithContents(kept));
+        if (duty != null && passed != null) {
+            duty.takeOver(this::callWithContents);
         }
     }
 
-    private void callWithContents(KeptEntries<V> entries) {
-        List<Step<V>> contents = entries.contents();
-        Version gap = entries.removalsKnownAfter();
-        if (!gap.equals(reportedGap) && (!demand.isForState() || contents.isEmpty())) {
-            reportedGap = gap;
+    private void callWithContents() {
+        List<Delta<V>> contents = new ArrayList<>(removals.values());
+        task.cursor.contents().cells(task.cursor.range).forEach(cell -> contents.add(Delta.adding(cell)));
+        contents.sort(Comparator.comparing(Delta::version));
+        if (!removalsKnownAfter.equals(reportedGap) && (!demand.isForState() || contents.isEmpty())) {
+            reportedGap = removalsKnownAfter;
             task.reportMissedChanges(
                     Version.ABSENT,
-                    gap,
+                    reportedGap,
                     "it has taken over a leadership or a shard",
                     "It receives the current entries, but no removal up to that version");
         }
         call(contents, Map.of());
     }
 
-    private void call(List<Step<V>> steps, Map<String, String> headers) {
+    private void call(List<Delta<V>> changes, Map<String, String> headers) {
         if (demand.calls() != Calls.COMMIT) {
-            for (int i = 0; i < steps.size() && isActive(); i++) {
-                Step<V> step = steps.get(i);
-                task.deliver(headers, () -> listener.onChange(step.change().read(), step.previous()));
+            for (int i = 0; i < changes.size() && isActive(); i++) {
+                Delta<V> change = changes.get(i);
+                task.deliver(headers, () -> {
+                    if (demand.takesPrevious()) {
+                        change.passTo(listener);
+                    } else {
+                        listener.onChange(change.read(), null);
+                    }
+                });
             }
-        } else if (!steps.isEmpty() && isActive()) {
-            task.deliver(headers, () -> {
-                List<MapChange<V>> changes = new ArrayList<>(steps.size());
-                steps.forEach(step -> changes.add(step.change().read()));
-                listener.onChanges(changes);
-            });
+        } else if (!changes.isEmpty() && isActive()) {
+            task.deliver(headers, () -> listener.onChanges(Delta.readAll(changes)));
         }
     }
 

@@ -4,71 +4,54 @@ import io.distsync.Delivery;
 import io.distsync.DistributedSync;
 import io.distsync.FeedStatus;
 import io.distsync.SyncListenerCallbacks;
-import io.distsync.SyncStatus;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
-import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.context.ListenerActivity;
-import io.distsync.internal.context.ServiceContext;
-import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
-final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder, FirstLoad.Holder {
+/** A handle on the state of a {@link SharedView}. */
+final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
+        implements DistributedSync<T>, FirstLoad.Holder {
 
     private final String key;
-    private final TopicFormat<T> format;
-    private final Replica<T> replica;
     private final EntryWrites<T> writes;
-    private final ViewContents<T> contents;
-    private final FirstLoad firstLoad;
-    private final ServiceContext context;
-    private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
-    private final LazySet<SerialTask> tasks = new LazySet<>();
-    private final LazySet<ViewReader<T>> readers = new LazySet<>();
-    private volatile @Nullable Instant closedAt;
+
+    // A read saves one load with each of these fields.
+    private final Display<T> display;
+    private final FirstLoad firstLoad;
 
     /** The version at the time of opening, if the view was still loading then. The first read clears it. */
     private volatile @Nullable Version versionBeforeLoad;
 
-    DefaultDistributedSync(
-            String key,
-            TopicFormat<T> format,
-            Replica<T> replica,
-            EntryWrites<T> writes,
-            ServiceContext context,
-            Consumer<AutoCloseable> onClose) {
-        this.key = key;
-        this.format = format;
-        this.replica = replica;
+    DefaultDistributedSync(SharedView<T> view, EntryWrites<T> writes, Consumer<Subscription> onClose) {
+        super(view, onClose);
+        this.key = view.range.stateKey();
         this.writes = writes;
-        this.contents = replica.contents();
-        this.firstLoad = replica.firstLoad();
-        this.context = context;
-        this.onClose = onClose;
+        this.display = view.display;
+        this.firstLoad = view.firstLoad;
         boolean isLoaded = firstLoad.isLoaded();
-        this.reported = new AtomicReference<>(replica.current().version());
+        this.reported = new AtomicReference<>(view.state().version());
         this.versionBeforeLoad = isLoaded ? null : reported.get();
     }
 
     @Override
     public Topic<T> topic() {
-        return format.topic();
+        return view.format.topic();
     }
 
     @Override
@@ -80,7 +63,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     public Versioned<T> versioned() {
         firstLoad.await();
         startAtLoadedState();
-        return contents.single().read();
+        return display.frame().state().read();
     }
 
     /** The first load is no change for a caller that has never seen the view without it. */
@@ -88,7 +71,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         Version before = versionBeforeLoad;
         if (before != null) {
             versionBeforeLoad = null;
-            reported.compareAndSet(before, Objects.requireNonNullElse(replica.loadedVersion(), before));
+            reported.compareAndSet(before, Objects.requireNonNullElse(view.loadedVersion(), before));
         }
     }
 
@@ -117,25 +100,22 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     }
 
     @Override
-    public FirstLoad firstLoad() {
-        return firstLoad;
-    }
-
-    @Override
     public FeedStatus status() {
-        Instant since = closedAt;
-        return since == null ? replica.status() : new FeedStatus.Stale(since);
+        return statusOf(view.stateStatus);
     }
 
     @Override
     public boolean changed(Duration timeout) throws InterruptedException {
-        long end = context.time().nanos() + timeout.toNanos();
-        while (closedAt == null) {
+        TimeSource time = view.context.time();
+        long end = time.nanos() + timeout.toNanos();
+        while (!isClosed()) {
             Version seen = Objects.requireNonNull(reported.get());
-            if (!replica.awaitChange(seen, end - context.time().nanos(), () -> closedAt != null)) {
+            view.signal().await(() -> !view.state().version().equals(seen) || isClosed(), end - time.nanos(), time);
+            Version now = view.state().version();
+            if (now.equals(seen)) {
                 return false;
             }
-            if (reported.compareAndSet(seen, replica.current().version())) {
+            if (reported.compareAndSet(seen, now)) {
                 return true;
             }
         }
@@ -144,98 +124,54 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public Subscription onChange(Delivery delivery, SyncListenerCallbacks<T> callbacks) {
-        Objects.requireNonNull(callbacks, "callbacks");
-        requireOpen();
-        replica.expectState(callbacks.name());
-        StateHub<T> hub = replica.stateListeners();
-        String topic = format.givenName();
-        ListenerTask task = delivery == Delivery.EVERY
-                ? hub.addReader(cursor -> new EveryListener<>(hub, cursor, callbacks, topic, firstLoad, context))
-                : hub.addWatcher(seen -> new LatestListener<>(hub, seen, callbacks, topic, firstLoad, context));
-        ListenerActivity.add(format, context, task);
-        Subscription subscription = register(task);
+        StateListenerTask<T> task =
+                new StateListenerTask<>(view, delivery, Objects.requireNonNull(callbacks, "callbacks"));
+        Subscription subscription = listen(task);
+        warnIfUsedAsMap(view, callbacks.name());
         if (delivery == Delivery.EVERY || callbacks instanceof FirstLoad.NonBlockingListener) {
             firstLoad.awaitForListener(callbacks, task);
         }
         return subscription;
     }
 
-    @Override
-    public Flow.Publisher<Versioned<T>> publisher() {
-        Flow.Publisher<Versioned<T>> states = subscriber -> {
-            Objects.requireNonNull(subscriber, "subscriber");
-            StatePublisher<T> publisher = replica.stateListeners()
-                    .addReader(cursor -> new StatePublisher<>(replica, cursor, subscriber, this::end, context));
-            tasks.add(publisher);
-            if (publisher.isClosed()) {
-                tasks.remove(publisher); // the subscriber has already cancelled
-            } else if (closedAt != null) {
-                publisher.complete();
+    /** Warns once if the topic turns out to have only entries, which a listener of the state does not receive. */
+    private static void warnIfUsedAsMap(SharedView<?> view, String listener) {
+        synchronized (view.group) {
+            if (view.isUseChecked || !view.range.isAll()) {
+                return;
             }
-        };
-        return new ViewReader.Source<>(states, this::newReader);
+            view.isUseChecked = true;
+            BooleanSupplier hasState = () -> !view.state().version().isAbsent();
+            var unused = view.group
+                    .when(() -> view.hasEnded()
+                            || hasState.getAsBoolean()
+                            || !view.contents().entries().isEmpty())
+                    .thenRun(() -> {
+                        if (!view.hasEnded() && !hasState.getAsBoolean()) {
+                            LogEvent.STATE_LISTENER_ON_MAP
+                                    .on(SharedView.log)
+                                    .log(
+                                            "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
+                                                    + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
+                                            view.format.givenName(),
+                                            listener);
+                        }
+                    });
+        }
     }
 
-    private ViewReader<T> newReader() {
-        requireOpen();
-        ViewReader<T> reader = new ViewReader<>(replica, context, readers::remove);
-        readers.add(reader);
-        if (closedAt != null) {
-            reader.onHandleClosed();
-        }
-        return reader;
+    @Override
+    public Flow.Publisher<Versioned<T>> publisher() {
+        return new ViewReader.Source<>(subscriber -> new StatePublisher<>(this, subscriber).start(), () -> {
+            requireOpen();
+            return new ViewReader<>(this, view.stateRange);
+        });
     }
 
     /** Returns a future that completes when the view is current. */
     CompletableFuture<Void> whenCurrent() {
-        return replica.whenCurrent().thenRun(this::startAtLoadedState);
-    }
-
-    private Subscription register(SerialTask task) {
-        tasks.add(task);
-        if (closedAt != null) {
-            end(task);
+        synchronized (view.group) {
+            return view.stateStatus.whenCurrent().thenRun(this::startAtLoadedState);
         }
-        return () -> end(task);
-    }
-
-    private void end(SerialTask task) {
-        tasks.remove(task);
-        task.close(); // first, because a running step still uses its cursor
-        replica.stateListeners().remove(task);
-    }
-
-    @Override
-    public List<SyncStatus.ListenerStatus> listeners() {
-        return tasks.list().stream()
-                .filter(ListenerTask.class::isInstance)
-                .map(task -> ((ListenerTask) task).status())
-                .toList();
-    }
-
-    private void requireOpen() {
-        if (closedAt != null) {
-            throw new ServiceClosedException("the handle on topic '" + format.givenName() + "' is closed");
-        }
-    }
-
-    @Override
-    public void close() {
-        synchronized (this) {
-            if (closedAt != null) {
-                return;
-            }
-            closedAt = context.time().instant();
-        }
-        for (SerialTask task : tasks.list()) {
-            if (task instanceof StatePublisher<?> publisher) {
-                publisher.complete();
-            } else {
-                end(task);
-            }
-        }
-        readers.list().forEach(ViewReader::onHandleClosed);
-        replica.signalAll();
-        onClose.accept(this);
     }
 }

@@ -19,7 +19,7 @@ final class LazySet<E> {
         all.add(element);
     }
 
-    synchronized void remove(E element) {
+    synchronized void remove(Object element) {
         Set<E> all = elements;
         if (all != null && all.remove(element) && all.isEmpty()) {
             elements = null;

@@ -7,7 +7,6 @@ import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ListenerActivity;
-import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.Map;
@@ -18,10 +17,12 @@ import org.slf4j.LoggerFactory;
  * The base class of tasks that call an application's listener. It catches exceptions, counts calls, and logs resets.
  * {@link SyncListenerCallbacks} lists the reasons why a listener can receive the same state twice.
  */
-abstract class ListenerTask extends SerialTask implements ListenerActivity.Listener {
+abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Listener {
 
     /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
     private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
+
+    final Cursor<T> cursor;
 
     private final String topic;
     private final String name;
@@ -35,18 +36,32 @@ abstract class ListenerTask extends SerialTask implements ListenerActivity.Liste
     private long resets;
     private volatile boolean loaded;
 
-    ListenerTask(String topic, String name, FirstLoad load, ServiceContext context) {
-        super(context.dispatcher(), context.shutdownGrace());
-        this.topic = topic;
+    ListenerTask(String name, View<T> view, Range range, Pace pace, Keep keep) {
+        super(view.context);
+        this.cursor = new Cursor<>(view, range, pace, keep, this::wake);
+        this.topic = view.format.givenName();
         this.name = name;
-        this.load = load;
-        this.metrics = context.metrics();
-        this.tracing = context.tracing();
+        this.load = view.firstLoad;
+        this.metrics = view.context.metrics();
+        this.tracing = view.context.tracing();
     }
 
-    abstract Delivery delivery();
+    void start() {
+        ListenerActivity.add(cursor.view.format, cursor.view.context, this);
+        cursor.open();
+        wake();
+    }
 
-    abstract long lag();
+    @Override
+    final void onHandleClosed() {
+        close();
+    }
+
+    @Override
+    public final void close() {
+        super.close(); // first, because a running step still uses its cursor
+        cursor.close();
+    }
 
     /** Passes an error to the listener. An exception from this method is only logged. */
     abstract void onError(Throwable error);
@@ -78,6 +93,9 @@ abstract class ListenerTask extends SerialTask implements ListenerActivity.Liste
 
     /** Calls the listener in the tracing context of the change's headers; see {@link SyncTracing#deliver}. */
     final void deliver(Map<String, String> headers, SyncTracing.Call call) {
+        if (isClosed()) {
+            return;
+        }
         try {
             tracing.deliver(topic, name, headers, call);
             delivered++;
@@ -90,6 +108,12 @@ abstract class ListenerTask extends SerialTask implements ListenerActivity.Liste
                     .setCause(e)
                     .log("Topic '{}': listener {} failed; delivery continues with the next change", topic, name);
             report(e);
+        }
+    }
+
+    final void reportFailures(Step.Commit<T> commit) {
+        for (int i = 0; i < commit.failures().size(); i++) {
+            report(commit.failures().get(i).error());
         }
     }
 
@@ -145,6 +169,12 @@ abstract class ListenerTask extends SerialTask implements ListenerActivity.Liste
     }
 
     final SyncStatus.ListenerStatus status() {
-        return new SyncStatus.ListenerStatus(name, delivery(), lag(), delivered, failed, resets);
+        return new SyncStatus.ListenerStatus(
+                name,
+                cursor.pace == Pace.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY,
+                cursor.lag(),
+                delivered,
+                failed,
+                resets);
     }
 }

@@ -4,169 +4,173 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.internal.context.TopicFormat;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
-/**
- * Merges the pages of a snapshot with the changes that happen meanwhile. Each page is decoded when it arrives. The load is complete when
- * the changes have reached the head of the last page. Its entries then equal those of the store at that version. Not thread-safe.
- */
-final class Load<V> {
+/** Merges the pages of a snapshot with the commits that happen meanwhile. Not thread-safe. */
+final class Load<T> {
 
-    /** Reports a skipped value of a page, and returns the error for listeners. */
-    interface Failures {
-        Throwable onUndecodable(String key, Version version, UndecodableStateException reason);
-    }
+    /*
+     * The base has the entries at the head of the first page, and the commits since then lead from it to the result. A later page can
+     * show a newer version of an entry, or lack it. The first change of that key then proves whether the entry existed at the head. If it
+     * did, it keeps its earlier value until that change, so a consumer infers no removal.
+     *
+     * The load is complete when it has met the head of every page. After a rewind, the last head need not be the newest.
+     */
 
-    private final TopicFormat<V> format;
+    private final Decoder<T> decoder;
+    private final Contents<T> earlier;
     private final Version head;
-    private final ConcurrentHashMap<String, ViewValue<V>> entries = new ConcurrentHashMap<>(0);
+    private final List<Step.Paged<T>> pages = new ArrayList<>();
+    private final Set<Long> unmetHeads = new HashSet<>();
+    private final Map<String, Boolean> existedAtHead = new HashMap<>();
+    private final Map<String, Cell<T>> changed = new HashMap<>();
+    private final Map<Version, Step.Loading<T>> snapshots = new HashMap<>();
 
-    /** The versions of removals and undecodable values, which an older page or change must not replace. */
-    private final Map<String, Version> missing = new HashMap<>(0);
+    /** The state and the failures at the head. */
+    private Contents<T> atHead;
 
-    private final Set<String> undecodable = new HashSet<>(0);
-    private final List<MapItem.Stored<V>> paged = new ArrayList<>();
-    private final List<Throwable> errors = new ArrayList<>(0);
-    private final MapItem.Contents<V> asPaged = new MapItem.Contents<>();
-    private MapItem.@Nullable Contents<V> asMerged;
+    /** The failures after the head. */
+    private Contents<T> afterHead;
+
     private Version position;
-    private @Nullable Version lastHead;
-    private boolean complete;
+    private boolean hasLastPage;
+    private long charge;
 
-    /** @param head the head of the first page */
-    Load(TopicFormat<V> format, Version head) {
-        this.format = format;
+    /** @param earlier the contents that this load replaces */
+    Load(Decoder<T> decoder, Contents<T> earlier, Version head) {
+        this.decoder = decoder;
+        this.earlier = earlier;
         this.head = head;
         this.position = head;
+        this.atHead = Contents.empty(decoder.format(), decoder.range());
+        this.afterHead = atHead;
     }
 
-    void add(Page page, Failures failures) {
+    void add(Page page, Consumer<Contents.Failure> onFailure) {
         for (Entry entry : page.entries()) {
-            try {
-                ViewValue<V> value = ViewValue.of(format, entry.payload(), entry.version());
-                paged.add(new MapItem.Stored<>(entry.key(), value, entry.leaseId()));
-                merge(entry.key(), entry.version(), value);
-            } catch (UndecodableStateException e) {
-                merge(entry.key(), entry.version(), null);
-                Throwable error = failures.onUndecodable(entry.key(), entry.version(), e);
-                if (errors.size() < Limits.MAX_MUTATIONS) { // bounds the memory for a large snapshot
-                    errors.add(error);
-                }
+            if (decoder.range().contains(entry.key())) {
+                add(entry, onFailure);
             }
         }
-        if (!page.more()) {
-            lastHead = page.head();
+        unmetHeads.add(page.head().link());
+        unmetHeads.remove(position.link());
+        hasLastPage = !page.more();
+    }
+
+    private void add(Entry entry, Consumer<Contents.Failure> onFailure) {
+        boolean isAtHead = !entry.version().isNewerThan(head);
+        try {
+            Cell<T> known = isAtHead ? earlier.get(entry.key()) : changed.get(entry.key());
+            Cell<T> cell = known != null && known.version().equals(entry.version()) ? known : decoder.decode(entry);
+            pages.add(new Step.Paged<>(cell, entry.leaseId()));
+            charge += cell.charge();
+        } catch (UndecodableStateException e) {
+            if (isAtHead) { // A newer version also arrives as a change.
+                Contents.Failure failure = Decoder.failure(entry.key(), entry.version(), e);
+                atHead = atHead.with(failure);
+                onFailure.accept(failure);
+            }
         }
     }
 
-    /** @param skipped receives each change that cannot be decoded */
-    void apply(List<Change> commit, Failures skipped) {
+    void add(List<Change> commit, Step.Commit<T> decoded) {
         for (Change change : commit) {
-            try {
-                merge(change.key(), change.version(), ViewValue.of(format, change));
-            } catch (UndecodableStateException e) {
-                merge(change.key(), change.version(), null);
-                var unused = skipped.onUndecodable(change.key(), change.version(), e);
-            }
-            position = change.version();
-        }
-    }
-
-    /** @param value {@code null} if it is undecodable */
-    private void merge(String key, Version version, @Nullable ViewValue<V> value) {
-        ViewValue<V> known = entries.get(key);
-        if (!version.isNewerThan(known == null ? missing.getOrDefault(key, Version.ABSENT) : known.version())) {
-            return;
-        }
-        if (value != null && value.present()) {
-            entries.put(key, value);
-            missing.remove(key);
-        } else {
-            entries.remove(key);
-            if (!complete) {
-                missing.put(key, version);
+            if (decoder.range().contains(change.key())) {
+                existedAtHead.putIfAbsent(change.key(), !change.previous().isAbsent());
             }
         }
-        if (value == null) {
-            undecodable.add(key);
-        } else {
-            undecodable.remove(key);
-        }
+        decoded.changes().forEach(change -> changed.put(change.key(), change.cell()));
+        afterHead = decoded.applyTo(afterHead, Keep.NOTHING);
+        position = decoded.end();
+        unmetHeads.remove(position.link());
     }
 
-    /** Returns whether the load has become complete with this call. Its snapshots can then be delivered. */
-    boolean tryComplete() {
-        // A new epoch alone does not move a position.
-        if (complete || lastHead == null || position.link() != lastHead.link()) {
-            return false;
-        }
-        complete = true;
-        asPaged.complete(contents(paged));
-        if (asMerged != null) {
-            asMerged.complete(contents(merged()));
-        }
-        return true;
+    int size() {
+        return pages.size();
+    }
+
+    long charge() {
+        return charge;
     }
 
     boolean isComplete() {
-        return complete;
+        return hasLastPage && unmetHeads.isEmpty();
     }
 
-    /** Gives up an incomplete load, so that listeners skip its snapshots. */
+    /** Returns the first step of a consumer that receives the commits from now on. */
+    Step.Loading<T> snapshot() {
+        return snapshots.computeIfAbsent(position, first -> new Step.Loading<>(new CompletableFuture<>()));
+    }
+
     void abandon() {
-        if (!complete) {
-            asPaged.abandon();
-            if (asMerged != null) {
-                asMerged.abandon();
+        snapshots.values().forEach(step -> step.snapshot().complete(Optional.empty()));
+    }
+
+    /**
+     * Returns the contents after the last commit.
+     *
+     * @param afterPublishing runs an action once the view shows the result
+     */
+    Contents<T> complete(Executor afterPublishing) {
+        List<String> unknownKeys = new ArrayList<>();
+        atHead.undecodable().list("").forEach(failure -> unknownKeys.add(failure.key()));
+        existedAtHead.keySet().stream().filter(existedAtHead::get).forEach(unknownKeys::add);
+        Contents<T> base = base().keeping(earlier, unknownKeys);
+        Contents<T> result = advance(base, position);
+        snapshots.forEach((start, step) -> {
+            Step.Snapshot<T> snapshot = start.equals(head)
+                    ? new Step.Snapshot<>(base, head, unknownKeys, pages, position)
+                    : new Step.Snapshot<>(advance(base, start), start, List.of(), asPages(result), position);
+            afterPublishing.execute(() -> step.snapshot().complete(Optional.of(snapshot)));
+        });
+        return result;
+    }
+
+    private Contents<T> base() {
+        Contents<T> base = atHead;
+        List<Cell<T>> cells = new ArrayList<>(pages.size());
+        long sum = 0;
+        for (Step.Paged<T> paged : pages) {
+            Cell<T> cell = paged.cell();
+            if (cell.version().isNewerThan(head)) {
+                continue;
+            }
+            if (cell.key().equals(base.state().key())) {
+                base = base.with(cell);
+            } else {
+                cells.add(cell);
+                sum += cell.charge();
             }
         }
+        return base.withEntries(Tree.of(cells), sum);
     }
 
-    /** Returns the snapshot for a listener that receives the changes after the current position. */
-    MapItem.Snapshot<V> snapshot() {
-        if (position.equals(head)) {
-            return new MapItem.Snapshot<>(position, asPaged);
+    /** Omits the entries that have changed after the position, because only their last values are known. */
+    private Contents<T> advance(Contents<T> base, Version to) {
+        Contents<T> contents = base;
+        for (Cell<T> cell : changed.values()) {
+            contents = contents.with(
+                    cell.version().isNewerThan(to) ? Cell.absent(decoder.format(), cell.key(), Version.ABSENT) : cell);
         }
-        if (complete) {
-            return MapItem.Snapshot.of(position, contents(merged()));
+        for (Contents.Failure failure : afterHead.undecodable().list("")) {
+            contents = failure.version().isNewerThan(to) ? contents : contents.with(failure);
         }
-        if (asMerged == null) {
-            asMerged = new MapItem.Contents<>();
-        }
-        return new MapItem.Snapshot<>(position, asMerged);
+        return contents;
     }
 
-    private List<MapItem.Stored<V>> merged() {
-        List<MapItem.Stored<V>> merged = new ArrayList<>(entries.size());
-        entries.forEach((key, value) -> merged.add(new MapItem.Stored<>(key, value, null)));
-        return merged;
-    }
-
-    private MapItem.Entries<V> contents(List<MapItem.Stored<V>> stored) {
-        return new MapItem.Entries<>(stored, Set.copyOf(undecodable), Map.copyOf(missing), errors, position);
-    }
-
-    Version position() {
-        return position;
-    }
-
-    /** Returns the live map of the entries. A caller that takes it over must not use this load any more. */
-    ConcurrentHashMap<String, ViewValue<V>> entries() {
-        return entries;
-    }
-
-    /** Returns the keys whose newest value cannot be decoded. */
-    Set<String> undecodable() {
-        return undecodable;
+    static <T> List<Step.Paged<T>> asPages(Contents<T> contents) {
+        return contents.cells(Range.ALL).stream()
+                .map(cell -> new Step.Paged<>(cell, null))
+                .toList();
     }
 }

@@ -2,20 +2,58 @@ package io.distsync.internal.read;
 
 import io.distsync.MapListener;
 import io.distsync.internal.context.MethodListener;
+import io.distsync.internal.value.DefaultMethods;
 import io.distsync.version.Version;
+import java.lang.reflect.Method;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 
-/** The optional methods that a {@link MapListener} implements. A lambda and a listener method receive only changes. */
+/**
+ * The optional methods that a {@link MapListener} appears to implement. A lambda and a listener method receive only changes. A wrapper
+ * appears to implement all, so {@link #endsInDefault} has the last word.
+ */
 record MapListenerForm(boolean takesSnapshots, boolean takesResets, boolean takesErrors) {
+
+    private static final Pattern GENERATED_CLASS = Pattern.compile("\\$(\\$|ByteBuddy|MockitoMock|Proxy\\d)");
+
+    /** The optional methods. */
+    enum Callback {
+        SNAPSHOT("onSnapshot", List.class, Version.class),
+        RESET("onReset", Version.class, Version.class),
+        ERROR("onError", Throwable.class);
+
+        private final String method;
+
+        @SuppressWarnings("ImmutableEnumChecker") // never modified
+        private final Class<?>[] parameters;
+
+        Callback(String method, Class<?>... parameters) {
+            this.method = method;
+            this.parameters = parameters;
+        }
+
+        boolean isOverriddenBy(Class<?> type) {
+            try {
+                return !(type.isSynthetic() && type.isHidden())
+                        && MapListener.class.isAssignableFrom(type)
+                        && type.getMethod(method, parameters).getDeclaringClass() != MapListener.class;
+            } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
+                return !type.isSynthetic();
+            }
+        }
+    }
 
     static MapListenerForm of(MapListener<?> listener) {
         if (listener instanceof MethodListener) {
             return new MapListenerForm(false, false, true);
         }
+        Class<?> type = targetClass(listener);
         return new MapListenerForm(
-                overrides(listener, "onSnapshot", List.class, Version.class),
-                overrides(listener, "onReset", Version.class, Version.class),
-                overrides(listener, "onError", Throwable.class));
+                Callback.SNAPSHOT.isOverriddenBy(
+                        listener instanceof MapListener.WithPrevious ? writtenClass(type) : type),
+                Callback.RESET.isOverriddenBy(type),
+                Callback.ERROR.isOverriddenBy(type));
     }
 
     /**
@@ -31,17 +69,40 @@ record MapListenerForm(boolean takesSnapshots, boolean takesResets, boolean take
         }
     }
 
-    /** Returns whether any callback can tell the listener that it has missed changes. */
-    boolean learnsOfGaps() {
-        return takesSnapshots || takesResets || takesErrors;
+    /** Runs a call, and returns whether it has reached a listener that lacks the method. A call of {@code super} does not count. */
+    static boolean endsInDefault(Callback callback, Runnable call) {
+        AtomicBoolean reached = new AtomicBoolean();
+        DefaultMethods.observe(call, (receiver, method) -> {
+            if (method.equals(callback.method) && !callback.isOverriddenBy(writtenClass(receiver.getClass()))) {
+                reached.set(true);
+            }
+        });
+        return reached.get();
     }
 
-    private static boolean overrides(MapListener<?> listener, String method, Class<?>... parameters) {
-        try {
-            Class<?> type = listener.getClass();
-            return !type.isSynthetic() && type.getMethod(method, parameters).getDeclaringClass() != MapListener.class;
-        } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
-            return true;
+    /** A proxy of Spring names the class of a fixed target through its interface {@code Advised}, on which the core cannot depend. */
+    private static Class<?> targetClass(Object listener) {
+        Class<?> type = listener.getClass();
+        for (Class<?> advised : type.getInterfaces()) {
+            if (advised.getName().equals("org.springframework.aop.framework.Advised")) {
+                try {
+                    Method getSource = advised.getMethod("getTargetSource");
+                    Object source = getSource.invoke(listener);
+                    Class<?> sourceType = getSource.getReturnType();
+                    Object target = (Boolean) sourceType.getMethod("isStatic").invoke(source)
+                            ? sourceType.getMethod("getTarget").invoke(source)
+                            : null;
+                    return target instanceof MapListener ? targetClass(target) : type;
+                } catch (ReflectiveOperationException | LinkageError hiddenFromReflection) {
+                    return type;
+                }
+            }
         }
+        return type;
+    }
+
+    /** Returns the nearest class that no library has generated. */
+    private static Class<?> writtenClass(Class<?> type) {
+        return GENERATED_CLASS.matcher(type.getName()).find() ? writtenClass(type.getSuperclass()) : type;
     }
 }

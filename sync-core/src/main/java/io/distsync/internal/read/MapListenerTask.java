@@ -1,87 +1,63 @@
 package io.distsync.internal.read;
 
-import io.distsync.Delivery;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.SyncTracing;
-import io.distsync.backend.Change;
-import io.distsync.backend.FeedState;
-import io.distsync.backend.Scope;
 import io.distsync.error.SkippedChangesException;
-import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.MethodListener;
-import io.distsync.internal.context.ServiceContext;
-import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the events of a map to one {@link MapListener}. */
-final class MapListenerTask<V> extends ListenerTask {
+/** Delivers the steps of a map to one {@link MapListener}. */
+final class MapListenerTask<V> extends ListenerTask<V> {
 
     private final MapListener<V> listener;
-    private final ListenerCursor<MapItem<V>> cursor;
-    private final @Nullable DeliveredEntries<V> delivered; // only for a listener without onSnapshot
     private final @Nullable ChangeCalls<V> calls; // only for a method, or a listener with previous values
+    private boolean takesSnapshots;
+    private boolean takesResets;
+    private boolean hasReportedReset;
 
-    /** Only for a resumed listener of all entries that does not handle resets, and only until its first reset. */
-    private @Nullable EarlierEntries earlier;
+    /** The gap before the next contents, if the node does not know all entries that the listener had before it. */
+    private Step.@Nullable Gap<V> gapWithUnknownEntries;
 
-    private volatile boolean mayKeepRemovedEntries;
-    private MapItem.@Nullable Snapshot<V> awaited;
+    private Step.@Nullable Gap<V> overflow;
     private @Nullable CatchUp catchUp; // from the first contents until the listener counts as loaded
-    private boolean skipsChanges;
-    private boolean mustReportReset;
-    private FeedState state = FeedState.RESYNCING;
 
-    /** @param after the position from which the subscription resumes, or {@link Version#ABSENT} */
-    MapListenerTask(
-            TopicFormat<V> format,
-            Scope scope,
-            Version after,
-            MapListener<V> listener,
-            ListenerCursor<MapItem<V>> cursor,
-            FirstLoad load,
-            ServiceContext context) {
+    MapListenerTask(View<V> view, MapListener<V> listener) {
         super(
-                format.givenName(),
                 listener instanceof MethodListener<V> method
                         ? method.name()
                         : listener.getClass().getName(),
-                load,
-                context);
-        this.listener = listener;
-        this.cursor = cursor;
-        this.calls =
-                listener instanceof MapListener.WithPrevious<V> single ? new ChangeCalls<>(format, this, single) : null;
+                view,
+                listener instanceof MethodListener<V> method ? ChangeCalls.rangeOf(method.demand()) : view.range,
+                listener instanceof MethodListener<V> method ? ChangeCalls.paceOf(method.demand()) : Pace.COMMITS,
+                !view.hasSnapshots() ? Keep.NOTHING : ChangeCalls.needsValues(listener) ? Keep.VALUES : Keep.VERSIONS);
         MapListenerForm form = MapListenerForm.of(listener);
-        boolean hasSnapshots = !(scope instanceof Scope.Log);
-        this.delivered = hasSnapshots && !form.takesSnapshots() ? new DeliveredEntries<>(format) : null;
-        this.mustReportReset = !form.takesResets() && !(hasSnapshots && form.takesSnapshots());
-        if (delivered != null && !after.isAbsent()) {
-            if (scope instanceof Scope.Keys keys) {
-                delivered.assume(keys.keys());
-            } else if (!form.takesResets()) {
-                earlier = new EarlierEntries();
-            }
+        this.listener = listener;
+        this.calls = listener instanceof MapListener.WithPrevious<V> single ? new ChangeCalls<>(this, single) : null;
+        this.takesSnapshots = form.takesSnapshots();
+        this.takesResets = form.takesResets();
+    }
+
+    /** A listener that appears to take snapshots holds no keys of a whole map. If it is a wrapper, it learns of a gap as an error. */
+    void resumeAt(Version after) {
+        cursor.resumeAt(after);
+        if (takesSnapshots && cursor.range.isPrefix()) {
+            cursor.keepNothing();
         }
-        ListenerActivity.add(format, context, this);
     }
 
-    /** Returns the entries whose keys the caller must provide, if there are any. Valid before the first item. */
-    @Nullable
-    EarlierEntries earlierEntries() {
-        return earlier;
-    }
-
-    /** Returns whether the listener has missed removals that no callback could name. */
-    boolean mayKeepRemovedEntries() {
-        return mayKeepRemovedEntries;
+    @Override
+    void start() {
+        if (listener instanceof MethodListener<V> method && method.duty() != null) {
+            method.duty().wakeWith(this::wake);
+        }
+        super.start();
     }
 
     @Override
@@ -89,78 +65,62 @@ final class MapListenerTask<V> extends ListenerTask {
         if (calls != null) {
             calls.takeOverIfDue();
         }
-        MapItem<V> item = awaited == null ? cursor.poll(this) : awaited;
-        boolean flushed = calls != null && !(item instanceof MapItem.Changes) && calls.flush();
-        if (item instanceof MapItem.Changes<V> commit) {
-            if (!skipsChanges) {
-                deliverCommit(commit);
+        Step<V> step = cursor.poll();
+        if (step instanceof Step.Commit<V> commit) {
+            reportFailures(commit);
+            if (calls == null) {
+                deliverTogether(commit.changes(), commit.headers());
+            } else {
+                calls.onCommit(commit);
             }
-        } else if (item instanceof MapItem.Snapshot<V> snapshot) {
-            awaited = snapshot.contents().isPending() ? snapshot : null;
-            if (awaited != null) {
-                return flushed;
-            }
-            deliverSnapshot(snapshot.contents().entries(), snapshot.head());
-        } else if (item instanceof MapItem.Reset<V> reset) {
-            deliverReset(reset);
-        } else if (item instanceof MapItem.State<V> next && next.state() != state) {
-            state = next.state();
-            deliverSignal(() -> listener.onState(next.state()));
-        } else if (item instanceof MapItem.Loaded) {
+        } else if (step instanceof Step.Jump<V> jump) {
+            deliverContents(jump);
             catchUp = isDone() || catchUp != null ? catchUp : new CatchUp();
-        } else if (item instanceof MapItem.Refused<V> refused) {
+        } else if (step instanceof Step.Gap<V> gap) {
+            deliverReset(gap);
+        } else if (step instanceof Step.State<V> next) {
+            deliverSignal(() -> listener.onState(next.state()));
+        } else if (step instanceof Step.Refused<V> refused) {
             report(refused.reason());
         }
-        if (catchUp != null && (item != null || cursor.lag() == 0) && catchUp.isOverAt(cursor.lag())) {
+        boolean counts = step instanceof Step.Commit || step instanceof Step.Jump;
+        if (catchUp != null && (counts || cursor.lag() == 0) && catchUp.isOverAt(cursor.lag())) {
             catchUp = null;
             markLoaded();
         }
-        return item != null || flushed;
+        return step != null;
     }
 
-    private void deliverCommit(MapItem.Changes<V> commit) {
-        commit.failures().forEach(this::report);
-        if (delivered != null) {
-            delivered.apply(commit.changes());
-            if (earlier != null) {
-                earlier.onDelivered(commit.changes(), delivered);
-            }
-        }
-        if (calls == null) {
-            deliverTogether(commit.changes(), commit.headers());
-        } else {
-            calls.onCommit(commit);
-        }
-    }
-
-    private void deliverReset(MapItem.Reset<V> reset) {
-        recordReset(reset.from(), reset.to(), reset.cause());
-        if (calls != null && calls.demand().laterOnly()) {
+    private void deliverReset(Step.Gap<V> gap) {
+        recordReset(gap.from(), gap.to(), gap.cause());
+        boolean isLate = gap.cause() == ResetCause.LATE_START;
+        if (calls != null && calls.skipsContents()) {
             reportMissedChanges(
-                    reset.from(),
-                    reset.to(),
-                    reset.cause().description(),
-                    reset.cause() == ResetCause.LATE_START
+                    gap.from(),
+                    gap.to(),
+                    gap.cause().description(),
+                    isLate
                             ? "It asks for later changes only, and receives none of these"
                             : "It receives those whose entries are still stored");
-        } else if (reset.cause() == ResetCause.LATE_START || (mustReportReset && delivered == null)) {
-            mustReportReset &= delivered != null;
-            reportMissedChanges(reset.from(), reset.to(), reset.cause());
-        } else if (mustReportReset && reset.cause() == ResetCause.OVERFLOW) {
-            mustReportReset = false;
-            reportMissedChanges(
-                    reset.from(),
-                    reset.to(),
-                    reset.cause().description(),
-                    "It receives the last value of each changed entry");
+        } else if (isLate) {
+            reportMissedChanges(gap.from(), gap.to(), gap.cause());
+        } else if (gap.cause() == ResetCause.OVERFLOW) {
+            overflow = gap;
         }
-        if (earlier != null && delivered != null && !earlier.areAmong(delivered, reset.from())) {
-            mayKeepRemovedEntries = true;
-            reportMissedChanges(reset.from(), reset.to(), reset.cause());
-            report(new SkippedChangesException(reset.from(), reset.to()));
+        takesResets &= !MapListenerForm.endsInDefault(
+                MapListenerForm.Callback.RESET, () -> deliverSignal(() -> listener.onReset(gap.from(), gap.to())));
+        if (!cursor.view.hasSnapshots()) {
+            reportOnce(gap, "Implement onReset to handle such a gap");
+        } else if (!takesResets && !cursor.knowsAllEntries() && gapWithUnknownEntries == null) {
+            gapWithUnknownEntries = gap;
         }
-        earlier = null;
-        deliverSignal(() -> listener.onReset(reset.from(), reset.to()));
+    }
+
+    private void reportOnce(Step.Gap<V> gap, String advice) {
+        if (!takesResets && !hasReportedReset) {
+            hasReportedReset = true;
+            reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
+        }
     }
 
     private void deliverSignal(SyncTracing.Call call) {
@@ -169,66 +129,73 @@ final class MapListenerTask<V> extends ListenerTask {
         }
     }
 
-    /** @param entries {@code null} if a reset has ended the load; its changes then have no entries to apply to */
-    private void deliverSnapshot(MapItem.@Nullable Entries<V> entries, Version head) {
-        skipsChanges = entries == null;
-        if (entries == null) {
-            cursor.losePosition();
-            if (calls != null) {
-                calls.onSnapshotAbandoned(head);
-            }
-            return;
+    private void deliverContents(Step.Jump<V> jump) {
+        jump.to().errors(cursor.range).forEach(this::report);
+        takesSnapshots = takesSnapshots && deliverSnapshot(jump);
+        if (!takesSnapshots) {
+            reportGaps();
+            deliverDifference(jump);
         }
-        cursor.expect(entries.end());
-        entries.errors().forEach(this::report);
-        if (delivered == null) {
-            deliver(Map.of(), () -> listener.onSnapshot(inKeyOrder(entries), head));
-            return;
+        overflow = null;
+        gapWithUnknownEntries = null;
+    }
+
+    /** Returns false if the listener turns out to be a wrapper around one that takes only changes. */
+    private boolean deliverSnapshot(Step.Jump<V> jump) {
+        AtomicBoolean returned = new AtomicBoolean();
+        boolean isIgnored = MapListenerForm.endsInDefault(
+                MapListenerForm.Callback.SNAPSHOT,
+                () -> deliver(Map.of(), () -> {
+                    listener.onSnapshot(inKeyOrder(jump), jump.position());
+                    returned.set(true);
+                }));
+        if (returned.get() && !isIgnored) {
+            cursor.keepNothing();
+        } else {
+            cursor.keepVersionsOf(jump.to());
         }
-        List<MapItem.Changed<V>> changes = delivered.changesTo(entries, head);
-        long removals = changes.stream()
-                .filter(change -> change.cause() == Change.Cause.DELETE)
-                .filter(change -> calls == null || calls.demand().selects(change.key()))
-                .count();
+        return !isIgnored;
+    }
+
+    private List<MapEntry<V>> inKeyOrder(Step.Jump<V> jump) {
+        List<MapEntry<V>> entries = new ArrayList<>();
+        for (Step.Paged<V> paged : jump.pages() == null ? Load.asPages(jump.to()) : jump.pages()) {
+            entries.add(new MapEntry<>(paged.cell().key(), paged.cell().read(), paged.leaseId()));
+        }
+        entries.sort(Comparator.comparing(MapEntry::key));
+        return entries;
+    }
+
+    private void reportGaps() {
+        if (overflow != null) {
+            reportOnce(overflow, "It receives the last value of each changed entry");
+        }
+        Step.Gap<V> gap = gapWithUnknownEntries;
+        if (gap != null && cursor.view instanceof PrivateView<V> own) {
+            own.onMissedRemovals();
+            reportMissedChanges(gap.from(), gap.to(), gap.cause());
+            report(new SkippedChangesException(gap.from(), gap.to()));
+        }
+    }
+
+    private void deliverDifference(Step.Jump<V> jump) {
+        List<Delta<V>> changes = jump.to().since(jump.from(), cursor.range, jump.position(), cursor.view.format);
+        long removals =
+                changes.stream().filter(change -> !change.cell().present()).count();
         if (removals > 0) {
             reportInferredRemovals(removals);
         }
         if (calls == null) {
             deliverTogether(changes, Map.of());
         } else {
-            calls.onSnapshot(changes, head);
+            calls.onContents(changes, jump.position());
         }
     }
 
-    private List<MapEntry<V>> inKeyOrder(MapItem.Entries<V> entries) {
-        List<MapEntry<V>> list = read(entries.stored(), MapItem.Stored::read);
-        list.sort(Comparator.comparing(MapEntry::key));
-        return list;
-    }
-
-    private void deliverTogether(List<MapItem.Changed<V>> changes, Map<String, String> headers) {
-        if (!changes.isEmpty() && !isClosed()) {
-            deliver(headers, () -> listener.onChanges(read(changes, MapItem.Changed::read)));
+    private void deliverTogether(List<Delta<V>> changes, Map<String, String> headers) {
+        if (!changes.isEmpty()) {
+            deliver(headers, () -> listener.onChanges(Delta.readAll(changes)));
         }
-    }
-
-    /** Listeners share the items, so each receives a list that it may modify. */
-    private static <I, R> List<R> read(List<I> items, Function<I, R> reader) {
-        List<R> list = new ArrayList<>(items.size());
-        items.forEach(item -> list.add(reader.apply(item)));
-        return list;
-    }
-
-    @Override
-    Delivery delivery() {
-        return calls != null && calls.demand().calls() == MethodListener.Calls.LATEST_STATE
-                ? Delivery.LATEST
-                : Delivery.EVERY;
-    }
-
-    @Override
-    long lag() {
-        return cursor.lag();
     }
 
     @Override

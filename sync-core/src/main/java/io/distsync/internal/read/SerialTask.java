@@ -4,6 +4,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -34,14 +35,19 @@ abstract class SerialTask implements Subscription {
     private final ReentrantLock running = new ReentrantLock();
     private volatile boolean closed;
 
-    SerialTask(Dispatcher dispatcher, Duration closeTimeout) {
-        this.dispatcher = dispatcher;
-        this.closeTimeout = closeTimeout;
+    SerialTask(ServiceContext context) {
+        this.dispatcher = context.dispatcher();
+        this.closeTimeout = context.shutdownGrace();
         this.mailbox = Mailbox.on(dispatcher, this::onStepFailure);
     }
 
     /** Performs one unit of work. Returns false if there is none. An exception ends the task. */
     abstract boolean step();
+
+    /** Signals that the handle of this task is closed. By default, the task notices that in its next step. */
+    void onHandleClosed() {
+        wake();
+    }
 
     final boolean isClosed() {
         return closed;

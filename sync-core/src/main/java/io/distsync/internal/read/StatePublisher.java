@@ -2,15 +2,14 @@ package io.distsync.internal.read;
 
 import io.distsync.Versioned;
 import io.distsync.error.SkippedChangesException;
-import io.distsync.internal.context.ServiceContext;
 import io.distsync.version.Version;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the states of a replica to one subscriber, according to its demand. */
+/** Publishes the states of a view to one subscriber, according to its demand. */
 final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     /*
@@ -18,30 +17,34 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
      * methods only set fields and wake the task.
      */
 
-    private final Replica<T> replica;
+    private final ViewHandle<T, SharedView<T>> handle;
     private final Flow.Subscriber<? super Versioned<T>> subscriber;
-    private final ListenerCursor<Object> cursor;
-    private final Consumer<SerialTask> onEnd;
+    private final Cursor<T> cursor;
     private final AtomicLong demand = new AtomicLong();
     private volatile boolean cancelled;
-    private volatile boolean completing;
+
     private volatile @Nullable Throwable violation;
 
     // Accessed only by step().
     private boolean subscribed;
+    private boolean hasContents;
+    private @Nullable Step<T> next;
     private Version lastDelivered = Version.ABSENT;
 
-    StatePublisher(
-            Replica<T> replica,
-            ListenerCursor<Object> cursor,
-            Flow.Subscriber<? super Versioned<T>> subscriber,
-            Consumer<SerialTask> onEnd,
-            ServiceContext context) {
-        super(context.dispatcher(), context.shutdownGrace());
-        this.replica = replica;
+    StatePublisher(ViewHandle<T, SharedView<T>> handle, Flow.Subscriber<? super Versioned<T>> subscriber) {
+        super(handle.view.context);
+        this.handle = handle;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
-        this.cursor = cursor;
-        this.onEnd = onEnd;
+        this.cursor = new Cursor<>(handle.view, handle.view.stateRange, Pace.STATES, Keep.NOTHING, this::wake);
+    }
+
+    void start() {
+        cursor.open();
+        handle.add(this);
+        if (isClosed()) {
+            handle.remove(this); // The subscriber has already cancelled.
+        }
+        wake();
     }
 
     @Override
@@ -60,12 +63,6 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         wake();
     }
 
-    /** Ends the stream with onComplete, after delivering the buffered states that the subscriber has requested. */
-    void complete() {
-        completing = true;
-        wake();
-    }
-
     @Override
     boolean step() {
         if (!subscribed) {
@@ -79,40 +76,61 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         }
         Throwable invalidRequest = violation;
         if (invalidRequest != null) {
-            end();
-            subscriber.onError(invalidRequest);
+            fail(invalidRequest);
             return false;
         }
-        Object item = demand.get() > 0 ? cursor.poll(this) : null;
-        if (item != null) {
-            emit(item instanceof StateHub.Traced<?> traced ? traced.state() : item);
+        boolean completes = handle.isClosed(); // after the buffered states that the subscriber has requested
+        // The first step holds all entries of the view, so it does not wait in the cursor for a request.
+        if (next == null && (demand.get() > 0 || !hasContents)) {
+            next = cursor.poll();
+        }
+        Step<T> step = next;
+        if (step != null && (demand.get() > 0 || step instanceof Step.State)) {
+            next = null;
+            emit(step);
             return true;
         }
-        if (completing) {
+        if (completes) {
             end();
             subscriber.onComplete();
         }
         return false;
     }
 
-    @SuppressWarnings("unchecked") // all items of a StateHub<T> have the type argument T
-    private void emit(Object item) {
-        if (item instanceof ViewValue<?> value) {
-            lastDelivered = value.version();
-            demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
-            subscriber.onNext((Versioned<T>) value.read());
-        } else if (item instanceof StateHub.Failure failure) {
-            end();
-            subscriber.onError(failure.reason());
-        } else {
-            end();
-            subscriber.onError(
-                    new SkippedChangesException(lastDelivered, replica.current().version()));
+    private void emit(Step<T> step) {
+        if (step instanceof Step.Commit<T> commit) {
+            commit.changes().forEach(change -> emit(change.cell()));
+            commit.failures().forEach(failure -> fail(failure.error()));
+        } else if (step instanceof Step.Jump<T> jump) {
+            hasContents = true;
+            List<Throwable> errors =
+                    jump.pages() == null ? List.of() : jump.to().errors(cursor.range);
+            if (!errors.isEmpty()) {
+                fail(errors.get(0));
+            } else if (jump.to().state().present()) {
+                emit(jump.to().state());
+            }
+        } else if (step instanceof Step.Gap<T> gap) {
+            fail(new SkippedChangesException(lastDelivered, gap.to()));
+        } else if (step instanceof Step.Refused<T> refused) {
+            fail(refused.reason());
         }
+    }
+
+    private void emit(Cell<T> state) {
+        lastDelivered = state.version();
+        demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
+        subscriber.onNext(state.read());
+    }
+
+    private void fail(Throwable reason) {
+        end();
+        subscriber.onError(reason);
     }
 
     private void end() {
         close(); // first, because a concurrent registration checks isClosed()
-        onEnd.accept(this);
+        cursor.close();
+        handle.remove(this);
     }
 }

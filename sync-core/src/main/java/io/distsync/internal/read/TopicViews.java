@@ -10,9 +10,11 @@ import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LocalView;
+import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.value.PayloadDemand;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,22 +23,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handles and subscriptions of one node for one topic. The handles of the whole topic share one replica, and so do
- * those of one entry. A replica exists while a handle is open.
+ * The handles and subscriptions of one node for one topic. They share a view of the topic, of a prefix or of an entry
+ * where they can, and otherwise have a private one.
  *
  * @param <T> the type of the topic's values
  */
 public final class TopicViews<T> {
 
-    /*
-     * Threads. The monitor guards the creation and removal of the replica. It is never held during a call to the
-     * backend or during a callback from the backend.
-     */
+    /* Threads. The monitor of the group guards the creation and removal of views. It is never held during a call to the backend. */
 
     /** Connects the views with the topic's writes. An open handle or subscription keeps the owner reachable. */
     public interface Owner {
@@ -48,20 +48,19 @@ public final class TopicViews<T> {
         @Nullable
         CachedEntry cachedState();
 
-        /** Receives the replica while a handle is open, and {@code null} after the last handle has closed. */
+        /** Receives the shared views while a handle is open, and {@code null} after the last handle has closed. */
         void attach(@Nullable LocalView view);
     }
 
     private static final Logger log = LoggerFactory.getLogger(TopicViews.class);
 
-    private static final String WHOLE_TOPIC = "";
-
     private final TopicFormat<T> format;
     private final ServiceContext context;
     private final EntryWrites<T> writes;
     private final Owner owner;
-    private final LazySet<AutoCloseable> openHandles = new LazySet<>();
-    private final Replicas<T> replicas = new Replicas<>();
+    private final LazySet<ViewHandle<T, ?>> openHandles = new LazySet<>();
+    private final ViewGroup viewGroup;
+    private final SharedViews<T> shared;
 
     /** Creates the views of a topic, without subscribing to it. */
     public TopicViews(TopicFormat<T> format, ServiceContext context, EntryWrites<T> writes, Owner owner) {
@@ -69,13 +68,15 @@ public final class TopicViews<T> {
         this.context = context;
         this.writes = writes;
         this.owner = owner;
+        this.viewGroup = new ViewGroup(context);
+        this.shared = new SharedViews<>(viewGroup, format, context);
     }
 
     // --- handles ----------------------------------------------------------------------------------------------------
 
     /** Opens a handle on the single state. */
     public DistributedSync<T> sync() {
-        return openSync(WHOLE_TOPIC, null);
+        return openSync("", null);
     }
 
     /** Opens a handle on one entry. The group is that of {@link #replica}. */
@@ -85,7 +86,7 @@ public final class TopicViews<T> {
 
     /** Opens a handle on the single state and completes once it is current. Cancelling the future closes the handle. */
     public CompletableFuture<DistributedSync<T>> syncAsync() {
-        return syncAsync(WHOLE_TOPIC, null);
+        return syncAsync("", null);
     }
 
     /** Opens a handle on one entry, as {@link #syncAsync()} does. */
@@ -104,13 +105,8 @@ public final class TopicViews<T> {
     }
 
     private DefaultDistributedSync<T> openSync(String key, @Nullable Set<AutoCloseable> group) {
-        Replica<T> view = acquire(key);
-        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(key, format, view, writes, context, closed -> {
-            untrack(closed, group);
-            release(key, view);
-        });
-        track(handle, group);
-        return handle;
+        SharedView<T> view = acquire(key.isEmpty() ? Range.ALL : Range.ofKey(key));
+        return track(new DefaultDistributedSync<>(view, writes, closed -> release(closed, view, group)), group);
     }
 
     /**
@@ -125,131 +121,166 @@ public final class TopicViews<T> {
     /** Opens a {@link #replica} and completes once it has loaded. Cancelling the future closes the handle. */
     public CompletableFuture<MapReplica<T>> replicaAsync(Set<AutoCloseable> group) {
         DefaultMapReplica<T> handle = openReplica(group);
-        return closingOnFailure(handle.whenLoaded(), handle::close);
+        return closingOnFailure(handle.firstLoad().whenLoaded(handle), handle::close);
     }
 
     private DefaultMapReplica<T> openReplica(Set<AutoCloseable> group) {
-        Replica<T> view = acquire(WHOLE_TOPIC);
-        DefaultMapReplica<T> handle = new DefaultMapReplica<>(view, context, closed -> {
-            untrack(closed, group);
-            release(WHOLE_TOPIC, view);
-        });
-        track(handle, group);
+        DefaultMapReplica<T> handle = openRange(Range.ALL, group);
+        synchronized (viewGroup) {
+            handle.view.display.enableIndex();
+        }
         return handle;
     }
 
+    private DefaultMapReplica<T> openRange(Range range, Set<AutoCloseable> group) {
+        SharedView<T> view = acquire(range);
+        return track(new DefaultMapReplica<>(view, closed -> release(closed, view, group)), group);
+    }
+
     /**
-     * Subscribes the listener to the scope. The listeners that receive all entries as changes share the replica and its load.
+     * Subscribes the listener to the scope. The listeners that receive all entries as changes share a view and its load.
      *
      * @param group a thread-safe set that contains the subscription while it is open; see {@link #closeAll}
      */
     public Subscription follow(Scope scope, Version after, MapListener<T> listener, Set<AutoCloseable> group) {
         Objects.requireNonNull(scope, "scope");
         Objects.requireNonNull(listener, "listener");
-        boolean canHaveReplica = format.topic().options().logPayloads();
-        MapListenerForm.checkPrevious(listener, canHaveReplica && after.isAbsent() && !(scope instanceof Scope.Log));
-        if (canHaveReplica
-                && scope instanceof Scope.Entries
-                && after.isAbsent()
-                && !MapListenerForm.of(listener).takesSnapshots()) {
-            return followReplica(listener, group);
+        boolean logsValues = format.topic().options().logPayloads();
+        MapListenerForm.checkPrevious(listener, logsValues && after.isAbsent() && !(scope instanceof Scope.Log));
+        MapListenerForm form = MapListenerForm.of(listener);
+        boolean takesAllAsChanges = scope instanceof Scope.Entries && !form.takesSnapshots();
+        if (logsValues && takesAllAsChanges && after.isAbsent()) {
+            String prefix = listener instanceof MethodListener<T> method
+                    ? method.demand().prefix()
+                    : "";
+            DefaultMapReplica<T> handle = openRange(Range.ofPrefix(prefix), group);
+            var unused = listen(handle, listener, after);
+            return handle::close;
         }
-        MapFollower<T> follower =
-                new MapFollower<>(format, context, scope, after, listener, closed -> untrack(closed, group));
-        EarlierEntries earlier = follower.earlierEntries();
-        track(follower, group);
+        ViewHandle<T, PrivateView<T>> handle =
+                openPrivate(scope, listener instanceof PayloadDemand own ? own : () -> false, group);
+        boolean needsEarlierEntries = takesAllAsChanges && !after.isAbsent() && !form.takesResets();
         try {
-            follower.start(after);
-            if (earlier != null && canHaveReplica) {
-                return loadKeys(earlier, follower, group);
-            } else if (earlier != null) {
-                earlier.provide(EarlierEntries.Keys.UNKNOWN);
+            Cursor<T> cursor = listen(handle, listener, after);
+            if (needsEarlierEntries && !form.takesErrors()) {
+                handle.view.resumeOrThrow(after);
+            } else {
+                handle.view.subscribe(after);
+            }
+            if (needsEarlierEntries && logsValues) {
+                loadEarlierEntries(cursor, group);
             }
         } catch (RuntimeException e) {
-            follower.close();
+            handle.close();
             throw e;
         }
-        return follower;
+        return handle;
     }
 
-    private Subscription followReplica(MapListener<T> listener, Set<AutoCloseable> group) {
-        DefaultMapReplica<T> handle = openReplica(group);
-        MapListenerTask<T> task = handle.add(listener);
+    private Cursor<T> listen(ViewHandle<T, ?> handle, MapListener<T> listener, Version after) {
+        MapListenerTask<T> task = new MapListenerTask<>(handle.view, listener);
+        if (!after.isAbsent()) {
+            task.resumeAt(after);
+        }
+        var unused = handle.listen(task);
         if (listener instanceof FirstLoad.NonBlockingListener own) {
             own.registered(handle.firstLoad(), task);
         }
-        return handle::close;
+        return task.cursor;
     }
 
-    /** Holds the replica until it has loaded. The result ends the load and the follower. */
-    private Subscription loadKeys(EarlierEntries earlier, MapFollower<T> follower, Set<AutoCloseable> group) {
-        DefaultMapReplica<T> handle = openReplica(group);
-        var unused = handle.whenLoaded().whenComplete((loaded, failure) -> {
-            earlier.provide(failure == null ? handle.keysOfFeed() : EarlierEntries.Keys.UNKNOWN);
-            handle.close();
-        });
-        return () -> {
-            handle.close();
-            follower.close();
-        };
+    /** Holds the whole view until it stands at the position of a resumed listener, and so shows which entries that listener has. */
+    private void loadEarlierEntries(Cursor<T> cursor, Set<AutoCloseable> group) {
+        DefaultMapReplica<T> handle = openRange(Range.ALL, group);
+        View<T> whole = handle.view;
+        View<T> own = cursor.view;
+        BooleanSupplier isInVain = () -> whole.hasEnded() || own.hasEnded() || own.lastGap() != null;
+        synchronized (viewGroup) {
+            var unused = viewGroup
+                    .when(() -> isInVain.getAsBoolean()
+                            || (whole.hasContents()
+                                    && whole.position().link() == own.position().link()))
+                    .thenRun(() -> {
+                        if (!isInVain.getAsBoolean()) {
+                            cursor.offer(whole.contents());
+                        }
+                        context.dispatcher().execute(handle::close);
+                    });
+        }
     }
 
-    private void track(AutoCloseable handle, @Nullable Set<AutoCloseable> group) {
+    private <H extends ViewHandle<T, ?>> H track(H handle, @Nullable Set<AutoCloseable> group) {
         if (group != null) {
             group.add(handle);
         }
         openHandles.add(handle);
+        return handle;
     }
 
-    private void untrack(AutoCloseable handle, @Nullable Set<AutoCloseable> group) {
+    private void untrack(Subscription handle, @Nullable Set<AutoCloseable> group) {
         if (group != null) {
             group.remove(handle);
         }
         openHandles.remove(handle);
     }
 
-    // --- the replica ------------------------------------------------------------------------------------------------
+    // --- views ------------------------------------------------------------------------------------------------------
 
-    /** Returns the replica, and subscribes it on first use. Each call needs one matching {@link #release}. */
-    private Replica<T> acquire(String key) {
+    private ViewHandle<T, PrivateView<T>> openPrivate(Scope scope, PayloadDemand demand, Set<AutoCloseable> group) {
+        PrivateView<T> view = new PrivateView<>(viewGroup, format, scope, demand, context);
+        synchronized (viewGroup) {
+            viewGroup.add(view, view.range);
+        }
+        return track(
+                new ViewHandle<>(view, closed -> {
+                    untrack(closed, group);
+                    view.close();
+                }),
+                group);
+    }
+
+    /** Returns a shared view with the range, and subscribes it on first use. Each call needs one matching {@link #release}. */
+    private SharedView<T> acquire(Range range) {
         if (!format.topic().options().logPayloads()) {
             throw new IllegalArgumentException("topic '" + format.givenName()
                     + "' logs keys only and has no local view; follow keys of it:"
                     + " SyncMap.follow(Scope.keys(...), ...)");
         }
         owner.requireOpen();
-        Replica<T> view;
+        SharedView<T> view;
         boolean first;
-        synchronized (this) {
-            Replica<T> replica = replicas.get(key);
-            first = replica == null;
-            view = first ? new Replica<>(key, format, context, owner) : Objects.requireNonNull(replica);
-            CachedEntry known = owner.cachedState();
-            if (first && key.isEmpty() && known != null) {
-                view.seed(known);
+        synchronized (viewGroup) {
+            view = shared.acquire(range, owner);
+            first = view.handles == 1;
+            owner.attach(shared);
+            CachedEntry known = first && range.isAll() ? owner.cachedState() : null;
+            if (known != null && known.payload() != null) {
+                view.seed(known.version(), known.payload());
             }
-            replicas.add(key, view);
-            owner.attach(replicas);
-            view.retain();
         }
         if (first) {
             try {
-                view.start();
+                view.subscribe(Version.ABSENT);
             } catch (RuntimeException e) {
-                release(key, view);
+                release(view);
                 throw e;
             }
         }
         return view;
     }
 
-    private void release(String key, Replica<T> view) {
-        synchronized (this) {
-            if (!view.release()) {
+    private void release(Subscription handle, SharedView<T> view, @Nullable Set<AutoCloseable> group) {
+        untrack(handle, group);
+        view.signalAll();
+        release(view);
+    }
+
+    private void release(SharedView<T> view) {
+        synchronized (viewGroup) {
+            if (!shared.release(view)) {
                 return;
             }
-            replicas.remove(key);
-            if (replicas.isEmpty()) {
+            if (shared.isEmpty()) {
                 owner.attach(null);
             }
         }
@@ -265,14 +296,16 @@ public final class TopicViews<T> {
      */
     public SyncStatus.TopicStatus status(Version head, int pendingUpdates) {
         List<ViewReport> reports = new ArrayList<>();
-        replicas.forEach(replica -> reports.add(replica.report()));
+        synchronized (viewGroup) {
+            shared.all()
+                    .forEach(view ->
+                            reports.add(view.status.report(view.display.frame().position())));
+        }
         List<SyncStatus.ListenerStatus> listeners = new ArrayList<>();
-        for (AutoCloseable each : openHandles.list()) {
-            if (each instanceof ListenerHolder holder) {
-                listeners.addAll(holder.listeners());
-            }
-            if (each instanceof MapFollower<?> follower && !follower.isStartingForRecipe()) {
-                reports.add(follower.report());
+        for (ViewHandle<T, ?> handle : openHandles.list()) {
+            handle.listeners().forEach(listeners::add);
+            if (handle.view instanceof PrivateView<?> own) {
+                own.report().ifPresent(reports::add);
             }
         }
         ViewReport worst = reports.stream().min(ViewReport.WORST_FIRST).orElse(null);
@@ -280,12 +313,12 @@ public final class TopicViews<T> {
                 .map(ViewReport::position)
                 .max(Comparator.naturalOrder())
                 .orElse(null);
-        Replica<T> view = replicas.get(WHOLE_TOPIC);
+        SharedView<T> view = shared.whole();
         return new SyncStatus.TopicStatus(
                 format.givenName(),
                 format.topic().type().getTypeName(),
                 position != null && position.isNewerThan(head) ? position : head,
-                view == null ? null : view.current().forStatus(),
+                view == null ? null : view.state().forStatus(),
                 worst == null ? null : worst.feed(),
                 position,
                 worst == null ? null : worst.currentAsOf(),
@@ -299,7 +332,7 @@ public final class TopicViews<T> {
     }
 
     /** Closes each handle and logs any failure. */
-    public void closeAll(Collection<AutoCloseable> handles) {
+    public void closeAll(Collection<? extends AutoCloseable> handles) {
         for (AutoCloseable each : List.copyOf(handles)) {
             try {
                 each.close();

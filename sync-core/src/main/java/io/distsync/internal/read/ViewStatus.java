@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The status of a view, with the futures that complete when it is current. */
 final class ViewStatus {
 
-    /* Threads. Any thread may call get(). The monitor of the view guards the rest. */
+    /* Threads. Any thread may call get(). The lock of the ViewGroup guards the rest. */
 
     private final ServiceContext context;
     private List<CompletableFuture<Void>> awaitingCurrent = List.of();
@@ -46,11 +46,10 @@ final class ViewStatus {
         return future;
     }
 
-    /** Sets the state and returns whether it has changed. */
-    boolean change(FeedState state) {
+    void change(FeedState state) {
         FeedStatus before = status;
         if (before.state() == state) {
-            return false;
+            return;
         }
         if (state == FeedState.CURRENT) {
             status = new FeedStatus.Current();
@@ -58,7 +57,7 @@ final class ViewStatus {
             List<CompletableFuture<Void>> due = awaitingCurrent;
             awaitingCurrent = List.of();
             due.forEach(future -> context.dispatcher().execute(() -> future.complete(null)));
-            return true;
+            return;
         }
         Instant since;
         if (before instanceof FeedStatus.Stale stale) {
@@ -70,6 +69,5 @@ final class ViewStatus {
             currentAsOf = since;
         }
         status = state == FeedState.STALE ? new FeedStatus.Stale(since) : new FeedStatus.Resyncing(since);
-        return true;
     }
 }

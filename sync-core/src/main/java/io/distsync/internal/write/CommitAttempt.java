@@ -237,7 +237,7 @@ final class CommitAttempt<T> {
         } else {
             draft.updateCache(committed);
         }
-        planner.acknowledge(committed);
+        planner.acknowledge(Objects.requireNonNull(commit), committed, draft);
         turns.onCommitted(batch, Objects.requireNonNull(commit), committed);
         int expected = client.isRemote() && Batches.isAdditions(batch) ? Batches.expectedCallers(batch, lock) : 0;
         for (int i = 0; i < batch.size(); i++) {
@@ -263,6 +263,7 @@ final class CommitAttempt<T> {
                     + "' got no reply; it may still arrive and pass its checks"));
         } else if (explicit != null) {
             state = CommitState.REJECTED;
+            planner.show(Objects.requireNonNull(commit), conflict, null);
             explicit.complete(conflict);
         } else if (stale != null) {
             state = CommitState.REJECTED;

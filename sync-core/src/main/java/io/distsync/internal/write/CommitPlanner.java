@@ -3,10 +3,12 @@ package io.distsync.internal.write;
 import io.distsync.Topic;
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
@@ -61,23 +63,26 @@ final class CommitPlanner<T> {
     }
 
     /** Records the new head and updates the replica. Runs before the callers are notified, so they read their own writes. */
-    void acknowledge(Committed committed) {
+    void acknowledge(Commit commit, Committed committed, @Nullable Draft<T> draft) {
         cache.recordHead(committed.head());
         Change joined = joinedState.get();
         if (joined != null && lastStateChange(committed.outcomes()) != null) {
             joinedState.compareAndSet(joined, null);
         }
-        show(committed.outcomes());
+        show(commit, committed, draft);
     }
 
     /** Updates the replica after a transaction has committed. The cache stays outdated, which only causes a conflict. */
-    void acknowledgeJoined(List<@Nullable Change> outcomes) {
+    void acknowledgeJoined(List<@Nullable Change> outcomes, Findings found) {
         Change change = lastStateChange(outcomes);
         if (change != null) {
             joinedState.updateAndGet(
                     known -> known != null && known.version().isNewerThan(change.version()) ? known : change);
         }
-        show(outcomes);
+        LocalView view = replica;
+        if (view != null) {
+            view.acknowledged(outcomes, found);
+        }
     }
 
     /** Returns the single state as the writes of this node last saw it, or {@code null} if it is unknown. */
@@ -89,10 +94,13 @@ final class CommitPlanner<T> {
                 : cache.singleState();
     }
 
-    private void show(List<@Nullable Change> outcomes) {
+    /** Makes the views show what the reply has changed or found. */
+    void show(Commit commit, CommitResult reply, @Nullable Draft<T> draft) {
         LocalView view = replica;
-        if (view != null) {
-            view.acknowledged(outcomes);
+        if (view != null && !view.shows(reply.head())) {
+            view.acknowledged(
+                    reply instanceof Committed committed ? committed.outcomes() : List.of(),
+                    Findings.of(commit, reply, key -> draft == null ? null : draft.payloadOf(key)));
         }
     }
 

@@ -80,6 +80,12 @@ final class Draft<T> {
         return payloadBytes > format.limits().maxPayloadBytes();
     }
 
+    /** Returns the payload that an entry of this draft has after the commit. */
+    @Nullable
+    Payload payloadOf(String key) {
+        return entry(key).payload();
+    }
+
     /** Caches the written entries with the versions that the store assigned. */
     void updateCache(Committed committed) {
         if (firstEntry != null) {

@@ -177,9 +177,10 @@ final class StreamProtocol {
         if (!isFiltered) {
             finishGuess();
         } else if (!accept(reader.scan())) {
-            // The scan has skipped the entries that changed meanwhile, so the range ends at the view's present
-            // position.
-            replay = reader.replay(resumed().position(), reader.head());
+            if (restartAfterGap()) {
+                return true;
+            }
+            replay = reader.replay(resumed().position(), start);
             phase = Phase.GUESSING_CHANGED;
         }
         return true;
@@ -217,7 +218,7 @@ final class StreamProtocol {
         if (reader.isConsistent()) {
             endMessage();
             phase = Phase.LIVE;
-        } else if (!accept(reader.scan()) && !accept(reader.poll())) {
+        } else if (!accept(reader.scan())) {
             var unused = restartAfterGap();
         }
         return true;

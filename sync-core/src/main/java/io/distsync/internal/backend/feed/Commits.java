@@ -20,6 +20,12 @@ public final class Commits {
         return commit.get(commit.size() - 1).version();
     }
 
+    /** Returns whether a position is not before another one. A new epoch alone does not move a position. */
+    public static boolean hasReached(Version position, Version goal) {
+        return !goal.isNewerThan(position)
+                || (goal.link() == position.link() && goal.revision() == position.revision());
+    }
+
     /** Divides a page of the log into commits. The page may begin with the rest of a commit. */
     public static List<List<Change>> split(List<Change> page) {
         List<List<Change>> commits = new ArrayList<>();

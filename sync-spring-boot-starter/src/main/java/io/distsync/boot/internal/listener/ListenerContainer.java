@@ -78,6 +78,10 @@ final class ListenerContainer<T> {
         return id;
     }
 
+    String prefix() {
+        return demand.prefix();
+    }
+
     boolean autoStartup() {
         return autoStartup;
     }

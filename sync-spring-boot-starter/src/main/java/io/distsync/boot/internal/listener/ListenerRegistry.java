@@ -5,6 +5,7 @@ import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.internal.context.FirstLoad;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +71,10 @@ final class ListenerRegistry implements SyncListenerRegistry {
 
     /** Starts the listeners, and waits within one timeout until they are certain to receive each later change. */
     void startAll(List<ListenerContainer<?>> starting) {
-        starting.forEach(container -> container.start(service));
+        // The widest prefix goes first, so that the others share its view.
+        starting.stream()
+                .sorted(Comparator.comparing(ListenerContainer::prefix))
+                .forEach(container -> container.start(service));
         FirstLoad.awaitAllForListeners(starting.stream()
                 .flatMap(container -> container.firstLoad().stream())
                 .toList());

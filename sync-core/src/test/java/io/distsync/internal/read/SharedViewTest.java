@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.Counter;
+import io.distsync.Delivery;
 import io.distsync.MapEntry;
 import io.distsync.MapRecorder;
 import io.distsync.Recorder;
@@ -25,7 +26,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.Codec;
-import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.ServiceContext.Settings;
 import io.distsync.internal.context.TopicFormat;
@@ -43,8 +44,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Tests a replica with resets and undecodable values. */
-class ReplicaTest {
+/** Tests a view with resets and undecodable values. */
+class SharedViewTest {
 
     private static final Payload GARBAGE = Payload.ofBytes(new byte[] {'?'});
 
@@ -63,86 +64,87 @@ class ReplicaTest {
             () -> Counter.ZERO,
             context.formats().format(Counter.class),
             context.limits());
-    private final Replica<Counter> replica = new Replica<>("", format, context, this);
+    private final SharedViews<Counter> views = new SharedViews<>(new ViewGroup(context), format, context);
+    private final SharedView<Counter> view = views.acquire(Range.ALL, this);
 
     @AfterEach
     void close() {
-        replica.close();
+        view.close();
         context.close(context.time().nanos() + Duration.ofSeconds(5).toNanos());
         backend.close();
     }
 
     @Test
     void goodValuesReplaceValuesFromBeforeARewind() {
-        replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
-        replica.onState(FeedState.CURRENT);
+        view.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
+        view.onState(FeedState.CURRENT);
 
-        replica.onReset(version(700), version(300));
-        replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
-        assertThat(replica.current().read()).isEqualTo(new Versioned<>(Counter.of(1), version(699), true));
-        assertThat(replica.entry("a"))
-                .extracting(ViewValue::read)
+        view.onReset(version(700), version(300));
+        view.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
+        assertThat(view.state().read()).isEqualTo(new Versioned<>(Counter.of(1), version(699), true));
+        assertThat(view.display.get("a"))
+                .extracting(Cell::read)
                 .isEqualTo(new Versioned<>(Counter.of(1), version(700), true));
-        assertThat(replica.status().isCurrent()).isFalse();
+        assertThat(view.status.get().isCurrent()).isFalse();
 
-        replica.onChanges(List.of(change("", 301, counter(2))));
-        assertThat(replica.current().read().value()).isEqualTo(Counter.of(2));
-        assertThat(replica.status().isCurrent()).as("an entry is missing").isFalse();
-        replica.onChanges(List.of(change("a", 302, counter(2))));
-        assertThat(replica.contents().copy().values())
+        view.onChanges(List.of(change("", 301, counter(2))));
+        assertThat(view.state().read().value()).isEqualTo(Counter.of(2));
+        assertThat(view.status.get().isCurrent()).as("an entry is missing").isFalse();
+        view.onChanges(List.of(change("a", 302, counter(2))));
+        assertThat(view.display.frame().cells())
                 .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
-        assertThat(replica.status().isCurrent()).isTrue();
+        assertThat(view.status.get().isCurrent()).isTrue();
     }
 
     @Test
     void ownWritesReplaceValuesFromBeforeARewind() {
-        replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
-        replica.onReset(version(700), version(300));
-        replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
+        view.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
+        view.onReset(version(700), version(300));
+        view.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
 
-        replica.acknowledged(List.of(change("", 301, counter(2))));
-        replica.acknowledged(List.of(change("a", 302, counter(2))));
-        assertThat(replica.contents().copy().values())
+        views.acknowledged(List.of(change("", 301, counter(2))), Findings.NONE);
+        views.acknowledged(List.of(change("a", 302, counter(2))), Findings.NONE);
+        assertThat(view.display.frame().cells())
                 .extracting(entry -> entry.read().value())
                 .containsExactly(Counter.of(2), Counter.of(2));
     }
 
     @Test
     void ownWritesDuringAReloadStayVisible() {
-        replica.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
-        replica.onState(FeedState.CURRENT);
-        replica.onState(FeedState.RESYNCING);
+        view.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        view.onState(FeedState.CURRENT);
+        view.onState(FeedState.RESYNCING);
 
-        replica.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))));
-        replica.onReset(version(10), version(900));
-        replica.acknowledged(List.of(change("b", 903, null), change("c", 904, counter(2))));
-        replica.onSnapshot(page(900, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
-        replica.onState(FeedState.CURRENT);
+        views.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))), Findings.NONE);
+        view.onReset(version(10), version(900));
+        views.acknowledged(List.of(change("b", 903, null), change("c", 904, counter(2))), Findings.NONE);
+        view.onSnapshot(page(900, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        view.onState(FeedState.CURRENT);
 
         assertThat(revisions()).isEqualTo(Map.of("", 901L, "a", 902L, "c", 904L));
     }
 
     @Test
     void reloadDropsOwnWritesThatItShouldHaveContained() {
-        replica.onSnapshot(page(10, entry("a", 10, counter(1))));
-        replica.onState(FeedState.CURRENT);
-        replica.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))));
+        view.onSnapshot(page(10, entry("a", 10, counter(1))));
+        view.onState(FeedState.CURRENT);
+        views.acknowledged(List.of(change("", 901, counter(2)), change("a", 902, counter(2))), Findings.NONE);
 
-        replica.onState(FeedState.RESYNCING);
-        replica.onReset(version(10), version(900));
-        replica.onSnapshot(page(900, entry("a", 10, counter(1))));
+        view.onState(FeedState.RESYNCING);
+        view.onReset(version(10), version(900));
+        view.onSnapshot(page(900, entry("a", 10, counter(1))));
 
         assertThat(revisions()).isEqualTo(Map.of("a", 10L));
     }
 
     @Test
     void reloadAfterARewindDropsEarlierOwnWrites() {
-        replica.onSnapshot(page(700, entry("a", 10, counter(1))));
-        replica.acknowledged(List.of(change("a", 701, counter(2))));
+        view.onSnapshot(page(700, entry("a", 10, counter(1))));
+        views.acknowledged(List.of(change("a", 701, counter(2))), Findings.NONE);
 
-        replica.onReset(version(700), version(300));
-        replica.onSnapshot(page(300, entry("a", 10, counter(1))));
+        view.onReset(version(700), version(300));
+        view.onSnapshot(page(300, entry("a", 10, counter(1))));
 
         assertThat(revisions()).isEqualTo(Map.of("a", 10L));
     }
@@ -150,14 +152,14 @@ class ReplicaTest {
     @Test
     void listenerReceivesNoOwnWriteThatTheStoreLosesAfterAReload() {
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.mapListeners().add(listener);
-        replica.onReset(version(10), version(900));
-        replica.acknowledged(List.of(change("a", 901, counter(2))));
-        replica.onSnapshot(page(900, entry("a", 10, counter(1))));
+        new MapListenerTask<>(view, listener).start();
+        view.onReset(version(10), version(900));
+        views.acknowledged(List.of(change("a", 901, counter(2))), Findings.NONE);
+        view.onSnapshot(page(900, entry("a", 10, counter(1))));
 
-        replica.onState(FeedState.STALE);
-        replica.onState(FeedState.RESYNCING);
-        replica.onState(FeedState.CURRENT);
+        view.onState(FeedState.STALE);
+        view.onState(FeedState.RESYNCING);
+        view.onState(FeedState.CURRENT);
 
         assertThat(revisions()).isEqualTo(Map.of("a", 10L));
         eventually()
@@ -170,13 +172,14 @@ class ReplicaTest {
     @Test
     @DisplayName("F5: a new listener receives no own write before the feed does, because the store may still lose it")
     void newListenerStartsWithTheEntriesOfTheFeed() {
-        replica.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
-        replica.acknowledged(List.of(change("", 11, counter(2)), change("a", 12, counter(2))));
-        replica.acknowledged(List.of(change("b", 13, null), change("c", 14, counter(2))));
+        view.onSnapshot(page(10, entry("", 8, counter(1)), entry("a", 9, counter(1)), entry("b", 10, counter(1))));
+        views.acknowledged(List.of(change("", 11, counter(2)), change("a", 12, counter(2))), Findings.NONE);
+        views.acknowledged(List.of(change("b", 13, null), change("c", 14, counter(2))), Findings.NONE);
 
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.mapListeners().add(listener);
+        new MapListenerTask<>(view, listener).start();
 
+        view.onState(FeedState.STALE);
         eventually().until(() -> !listener.snapshots().isEmpty());
         assertThat(listener.snapshots().get(0))
                 .extracting(entry -> entry.key() + entry.versioned().version().revision())
@@ -184,44 +187,43 @@ class ReplicaTest {
     }
 
     @Test
-    @DisplayName("F31: a listener that registers during a reload is reset before the new snapshot")
+    @DisplayName("F31: a listener that registers between a reset and its first page is reset before the new snapshot")
     void listenerThatRegistersDuringAReloadIsReset() {
-        replica.onSnapshot(page(10, entry("a", 10, counter(1))));
-        replica.onReset(version(10), version(900));
+        view.onSnapshot(page(10, entry("a", 10, counter(1))));
+        view.onReset(version(10), version(900));
 
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.mapListeners().add(listener);
-        replica.onSnapshot(page(900, entry("a", 900, counter(2))));
+        new MapListenerTask<>(view, listener).start();
+        view.onSnapshot(page(900, entry("a", 900, counter(2))));
 
         eventually().untilAsserted(() -> {
-            assertThat(listener.snapshots()).hasSize(2);
+            assertThat(listener.snapshots()).hasSize(1);
             assertThat(listener.resets()).hasSize(1);
         });
     }
 
     @Test
     void ownWriteStaysVisibleIfItsSuccessorIsUndecodable() {
-        replica.seed(new CachedEntry(version(1), counter(1)));
-        replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
-        replica.onState(FeedState.CURRENT);
-        assertThat(replica.current().read().value()).isEqualTo(Counter.of(1));
-        assertThat(replica.status().isCurrent()).isFalse();
+        view.seed(version(1), counter(1));
+        view.onSnapshot(page(2, entry("", 2, GARBAGE)));
+        view.onState(FeedState.CURRENT);
+        assertThat(view.state().read().value()).isEqualTo(Counter.of(1));
+        assertThat(view.status.get().isCurrent()).isFalse();
     }
 
     @Test
     void singleStateIsDeliveredDespiteAnUndecodableEntry() {
         Recorder<Counter> listener = new Recorder<>();
-        StateHub<Counter> hub = replica.stateListeners();
-        hub.addReader(cursor -> new EveryListener<>(hub, cursor, listener, "replica", replica.firstLoad(), context));
-        replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
+        new StateListenerTask<>(view, Delivery.EVERY, listener).start();
+        view.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
         eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
     }
 
     @Test
     void undecodableEntryOfASnapshotIsReportedToListenersOfTheMap() {
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.mapListeners().add(listener);
-        replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
+        new MapListenerTask<>(view, listener).start();
+        view.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
         eventually().untilAsserted(() -> {
             assertThat(listener.entries()).containsOnlyKeys("a");
             assertThat(listener.errors()).hasSize(1);
@@ -238,17 +240,17 @@ class ReplicaTest {
         log.setLevel(Level.DEBUG);
         try {
             List<Version> received = new CopyOnWriteArrayList<>();
-            StateHub<Counter> hub = replica.stateListeners();
+            view.onSnapshot(page(0));
             SyncListenerCallbacks<Counter> slow = state -> received.add(state.version());
-            hub.addReader(cursor -> new EveryListener<>(hub, cursor, slow, "replica", replica.firstLoad(), context));
+            new StateListenerTask<>(view, Delivery.EVERY, slow).start();
 
             // The states of one call are published together, so they overflow the buffer of any listener.
-            replica.onChanges(LongStream.rangeClosed(1, 300)
+            view.onChanges(LongStream.rangeClosed(1, 300)
                     .mapToObj(i -> change("", i, counter(i)))
                     .toList());
             eventually().untilAsserted(() -> assertThat(received).containsExactly(version(300)));
-            replica.onReset(version(300), version(900));
-            replica.onSnapshot(page(900, entry("", 300, counter(300))));
+            view.onReset(version(300), version(900));
+            view.onSnapshot(page(900, entry("", 300, counter(300))));
             eventually().untilAsserted(() -> assertThat(received).containsExactly(version(300), version(300)));
 
             assertThat(logged.list)
@@ -262,11 +264,74 @@ class ReplicaTest {
         }
     }
 
+    @Test
+    void olderChangeFromTheFeedReachesListenersButDoesNotRevertAnOwnWrite() {
+        view.onSnapshot(page(5));
+        Recorder<Counter> listener = new Recorder<>();
+        new StateListenerTask<>(view, Delivery.EVERY, listener).start();
+
+        views.acknowledged(List.of(change("", 7, counter(7))), Findings.NONE);
+        view.onChanges(List.of(change("", 6, counter(6))));
+
+        eventually().untilAsserted(() -> assertThat(listener.values()).containsExactly(Counter.of(6)));
+        assertThat(revisions()).isEqualTo(Map.of("", 7L));
+    }
+
+    @Test
+    void entriesAreReplacedWhenTheChangesHaveReachedTheLastPage() {
+        view.onSnapshot(page(6, entry("old", 6, counter(1))));
+        view.onReset(version(6), version(10));
+        view.onSnapshot(pageOfMany(10, entry("a", 10, counter(1))));
+        view.onChanges(List.of(change("a", 11, counter(2))));
+        view.onSnapshot(page(12, entry("z", 12, counter(1))));
+        assertThat(revisions()).isEqualTo(Map.of("old", 6L));
+
+        view.onChanges(List.of(change("z", 12, counter(1))));
+
+        assertThat(revisions()).isEqualTo(Map.of("a", 11L, "z", 12L));
+    }
+
+    @Test
+    void loadThatHasNotMetTheHeadOfAnEarlierPageIsIncomplete() {
+        view.onSnapshot(pageOfMany(10, entry("a", 10, counter(1))));
+        view.onSnapshot(pageOfMany(12, entry("b", 12, counter(1))));
+        view.onSnapshot(page(10, entry("z", 9, counter(1))));
+
+        assertThat(revisions()).isEmpty();
+    }
+
+    @Test
+    void ownWritesDuringALoadStayVisible() {
+        view.onSnapshot(pageOfMany(1, entry("m", 1, counter(1))));
+        view.onChanges(List.of(change("b", 2, counter(1))));
+        views.acknowledged(List.of(change("b", 2, counter(1))), Findings.NONE);
+        assertThat(revisions()).containsOnlyKeys("b");
+
+        views.acknowledged(List.of(change("c", 3, counter(1))), Findings.NONE);
+        view.onSnapshot(page(2));
+
+        assertThat(revisions()).containsOnlyKeys("b", "c", "m");
+    }
+
+    @Test
+    void resetDiscardsAnIncompleteLoad() {
+        view.onSnapshot(pageOfMany(4, entry("a", 4, counter(1))));
+        view.onReset(version(4), version(2));
+        view.onSnapshot(page(2, entry("b", 2, counter(1))));
+
+        assertThat(revisions()).isEqualTo(Map.of("b", 2L));
+    }
+
+    private static Page pageOfMany(long head, Entry entry) {
+        return new Page(version(head), List.of(entry), true);
+    }
+
     private Map<String, Long> revisions() {
         Map<String, Long> revisions = new HashMap<>();
-        replica.contents()
-                .copy()
-                .forEach((key, value) -> revisions.put(key, value.version().revision()));
+        view.display
+                .frame()
+                .cells()
+                .forEach(cell -> revisions.put(cell.key(), cell.version().revision()));
         return revisions;
     }
 

@@ -1,0 +1,268 @@
+package io.distsync.internal.read;
+
+import io.distsync.backend.FeedState;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One consumer of a view: its {@link Route}, and the contents that it has received. Every listener, publisher and stream polls a cursor.
+ * It returns contents as a {@link Step.Jump}, and then each commit once and in order.
+ */
+final class Cursor<T> extends Route<T> {
+
+    /*
+     * Memory. A cursor that keeps up shares the contents of its view. One that lags applies the commits to its own tree, and adopts that of
+     * the view when it has caught up. Behind the buffer, it could hold a whole outdated map, so it then sheds the values that it does not need.
+     *
+     * Threads. Only the consumer's task polls. The monitor guards changes of the contents against shed(). It may be held while the lock of
+     * the group is acquired, but not the other way round.
+     */
+
+    private final boolean filters;
+    private volatile Keep keep;
+    private Contents<T> contents;
+    private boolean isStripped = true;
+    private boolean hasOwnTree;
+    private Version position = Version.ABSENT;
+
+    /** The end of the load whose entries a private view still keeps. */
+    private @Nullable Version endOfLoad;
+
+    /** The entries of a resumed consumer at a position that it is going to pass. */
+    private volatile Step.@Nullable Snapshot<T> offered;
+
+    private boolean knowsAllEntries = true;
+    private @Nullable Step<T> heldBack;
+    private @Nullable CompletableFuture<Boolean> otherViews;
+    private FeedState feedState = FeedState.RESYNCING;
+    private FeedState reportedState = FeedState.RESYNCING;
+
+    Cursor(View<T> view, Range range, Pace pace, Keep keep, Runnable wake) {
+        super(view, range, pace, wake);
+        this.filters = !pace.isForState() && !range.equals(view.range);
+        this.keep = keep;
+        this.contents = Contents.empty(view.format, view.range);
+    }
+
+    /** Declares that the consumer has the entries at a position. It may have any key of a key scope, in any version. */
+    void resumeAt(Version after) {
+        position = after;
+        knowsAllEntries = !range.isPrefix();
+        range.keys().forEach(key -> contents = contents.with(Cell.withoutValue(key, Version.ABSENT)));
+    }
+
+    /** Provides the entries of a resumed consumer at the present position of its view. The caller holds the lock. */
+    void offer(Contents<T> all) {
+        List<String> unknownKeys =
+                all.undecodable().list("").stream().map(Contents.Failure::key).toList();
+        offered = new Step.Snapshot<>(
+                all.stripped(new IdentityHashMap<>()), view.position(), unknownKeys, null, view.position());
+    }
+
+    /** Returns whether the next jump shows each removal of an entry that the consumer has. */
+    boolean knowsAllEntries() {
+        return knowsAllEntries;
+    }
+
+    synchronized Contents<T> contents() {
+        return contents;
+    }
+
+    /** Returns whether the contents still have their values. */
+    boolean keepsValues() {
+        return keep == Keep.VALUES;
+    }
+
+    synchronized void keepVersionsOf(Contents<T> received) {
+        keep = Keep.VERSIONS;
+        contents = received;
+        isStripped = false;
+    }
+
+    synchronized void keepNothing() {
+        keep = Keep.NOTHING;
+        contents = Contents.empty(view.format, view.range).withUndecodable(contents.undecodable());
+    }
+
+    /** Returns the next step, or {@code null} if there is none at present. The consumer is woken when that changes. */
+    @Nullable
+    Step<T> poll() {
+        while (true) {
+            FeedState state = view.isShared() ? contents.stateOf(range, feedState) : feedState;
+            if (state != reportedState) {
+                reportedState = state;
+                return new Step.State<>(state);
+            }
+            if (endOfLoad != null && heldBack == null && Commits.hasReached(position, endOfLoad) && !isBehindBuffer()) {
+                releaseLoad();
+            }
+            Step<T> step = heldBack == null ? next() : heldBack;
+            if (step == null) {
+                adoptContentsOfView();
+                return null;
+            }
+            heldBack = view.isInStep() && otherViews == null ? null : holdBack(step);
+            if (heldBack != null) {
+                return null;
+            }
+            acceptOffer();
+            if (step instanceof Step.Commit<T> commit) {
+                return take(filters ? commit.within(range) : commit);
+            } else if (step instanceof Step.Snapshot<T> snapshot) {
+                return jump(snapshot);
+            } else if (step instanceof Step.State<T> next) {
+                feedState = next.state();
+            } else {
+                return step;
+            }
+        }
+    }
+
+    /** Returns the step if it must wait for another view. After a timeout, no step waits until that view has caught up. */
+    private @Nullable Step<T> holdBack(Step<T> step) {
+        Version end = step instanceof Step.Commit<T> commit
+                ? commit.end()
+                : step instanceof Step.Snapshot<T> snapshot ? snapshot.position() : null;
+        if (end == null) {
+            return null;
+        }
+        synchronized (view.group) {
+            if (view.mayDeliver(end)) {
+                otherViews = null;
+                return null;
+            }
+            if (otherViews == null || otherViews.getNow(false)) {
+                otherViews = view.group.await(() -> view.mayDeliver(end));
+                var unused = otherViews.thenRun(this::wake);
+            }
+            return otherViews.isDone() ? null : step;
+        }
+    }
+
+    private Step.Commit<T> take(Step.Commit<T> commit) {
+        position = commit.end();
+        if (keep == Keep.NOTHING
+                && commit.failures().isEmpty()
+                && contents.undecodable().isEmpty()) {
+            return commit;
+        }
+        synchronized (this) {
+            Step.Commit<T> taken = keep == Keep.VALUES ? withPreviousValues(commit) : commit;
+            Contents<T> result = keep == Keep.NOTHING || commit.result() == null
+                    ? null
+                    : commit.result().get();
+            contents = result == null ? commit.applyTo(contents, keep) : result;
+            hasOwnTree = result == null;
+            isStripped &= hasOwnTree;
+            return taken;
+        }
+    }
+
+    private Step.Commit<T> withPreviousValues(Step.Commit<T> commit) {
+        Map<String, Cell<T>> inCommit = new HashMap<>();
+        List<Delta<T>> changes = new ArrayList<>(commit.changes().size());
+        for (Delta<T> change : commit.changes()) {
+            Cell<T> earlier = inCommit.put(change.key(), change.cell());
+            changes.add(
+                    change.after(earlier == null ? contents.get(change.key()) : earlier.present() ? earlier : null));
+        }
+        return commit.withChanges(changes);
+    }
+
+    private synchronized Step.Jump<T> jump(Step.Snapshot<T> snapshot) {
+        Contents<T> from = contents;
+        Contents<T> all = snapshot.contents().keeping(from, snapshot.unknownKeys());
+        Contents<T> to = pace.isForState() ? all.withoutEntries() : all;
+        contents = to;
+        position = snapshot.position();
+        endOfLoad = view.isShared() ? null : snapshot.end();
+        isStripped = false;
+        knowsAllEntries = true;
+        offered = null;
+        if (keep == Keep.NOTHING) {
+            keepNothing();
+        }
+        return new Step.Jump<>(
+                from, to, position, pace.isForState() && snapshot.pages() != null ? List.of() : snapshot.pages());
+    }
+
+    private void acceptOffer() {
+        Step.Snapshot<T> entries = offered;
+        if (entries != null && entries.position().link() == position.link()) {
+            synchronized (this) {
+                contents = entries.contents();
+                entries.unknownKeys().forEach(key -> contents = contents.with(Cell.withoutValue(key, Version.ABSENT)));
+            }
+            knowsAllEntries = true;
+            offered = null;
+        }
+    }
+
+    private void adoptContentsOfView() {
+        if (hasOwnTree && view.isShared() && keep != Keep.NOTHING && !pace.isForState()) {
+            synchronized (this) {
+                synchronized (view.group) {
+                    if (isAtView()) {
+                        contents = view.contents();
+                        hasOwnTree = false;
+                        isStripped = false;
+                    }
+                }
+            }
+        }
+    }
+
+    private void releaseLoad() {
+        endOfLoad = null;
+        synchronized (view.group) {
+            if (!isBehindBuffer()) {
+                view.dropEntries();
+            }
+        }
+        strip(new IdentityHashMap<>());
+    }
+
+    @Override
+    public boolean holdsOldContents() {
+        return (pace.startsAfterLoad() ? keep == Keep.VALUES : keep == Keep.VERSIONS && !isStripped)
+                && isBehindBuffer();
+    }
+
+    @Override
+    public synchronized void shed(IdentityHashMap<Object, Object> results) {
+        if (!holdsOldContents() || contents.entries().isEmpty()) {
+            return;
+        }
+        if (pace == Pace.BUFFERED_COMMITS) {
+            keepNothing();
+        } else {
+            strip(results);
+        }
+    }
+
+    private synchronized void strip(IdentityHashMap<Object, Object> results) {
+        if (keep == Keep.VERSIONS) {
+            contents = contents.stripped(results);
+            isStripped = true;
+            hasOwnTree = true;
+        }
+    }
+
+    @Override
+    long lag() {
+        return super.lag() + (heldBack == null ? 0 : 1);
+    }
+
+    @Override
+    void close() {
+        super.close();
+        keepNothing();
+    }
+}

@@ -1,0 +1,70 @@
+package io.distsync.internal.read;
+
+import io.distsync.MapChange;
+import io.distsync.MapListener;
+import io.distsync.backend.Change;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one entry.
+ *
+ * @param previous the version that the change replaces
+ * @param replaced the last value that the consumer has received, if it keeps values
+ */
+record Delta<T>(
+        Cell<T> cell,
+        Version previous,
+        Change.Cause cause,
+        @Nullable Cell<T> replaced) {
+
+    static <T> Delta<T> of(Cell<T> cell, Change change) {
+        return new Delta<>(cell, change.previous(), change.cause(), null);
+    }
+
+    /** Returns the write of an entry that is new to the consumer. */
+    static <T> Delta<T> adding(Cell<T> cell) {
+        return new Delta<>(cell, Version.ABSENT, Change.Cause.WRITE, null);
+    }
+
+    /** Returns this change for a consumer that has last received the given cell. */
+    Delta<T> after(@Nullable Cell<T> last) {
+        return last == null ? this : new Delta<>(cell, previous, cause, last);
+    }
+
+    Delta<T> withoutReplaced() {
+        return new Delta<>(cell, previous, cause, null);
+    }
+
+    String key() {
+        return cell.key();
+    }
+
+    Version version() {
+        return cell.version();
+    }
+
+    MapChange<T> read() {
+        return new MapChange<>(key(), cell.read(), previous, cause);
+    }
+
+    /** The previous version names the previous value, which is older than the store's if the versions in between are unknown. */
+    void passTo(MapListener.WithPrevious<T> listener) throws Exception {
+        if (replaced == null) {
+            listener.onChange(read(), null);
+        } else {
+            listener.onChange(new MapChange<>(key(), cell.read(), replaced.version(), cause), replaced.original());
+        }
+    }
+
+    /** Consumers share the deltas, so each receives a list that it may modify. */
+    static <T> List<MapChange<T>> readAll(List<Delta<T>> changes) {
+        List<MapChange<T>> list = new ArrayList<>(changes.size());
+        for (int i = 0; i < changes.size(); i++) {
+            list.add(changes.get(i).read());
+        }
+        return list;
+    }
+}

@@ -1,0 +1,132 @@
+package io.distsync.internal.read;
+
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** What the handles of a view read: its published contents under the facts. No read takes a lock. */
+final class Display<T> {
+
+    /*
+     * Threads. The lock of the ViewGroup guards the writes.
+     *
+     * Index. A hash table spares a replica the search of the tree. It changes only after the tree that it describes has ceased to be
+     * visible. A reader that finds that tree still visible after its lookup has therefore read the right cell, and any other uses the tree.
+     */
+
+    /** One consistent picture. It stands for the earlier one until its switch is on. */
+    record Frame<T>(
+            Cell<T> state,
+            Contents<T> contents,
+            Tree<Facts.Fact<T>> facts,
+            Version position,
+            @Nullable Pending<T> pending) {
+
+        /** Returns the present entries, in any order. */
+        List<Cell<T>> cells() {
+            List<Cell<T>> cells = contents.cells(Range.ALL);
+            cells.removeIf(cell -> facts.get(cell.key()) != null);
+            facts.list("").stream().map(Facts.Fact::cell).filter(Cell::present).forEach(cells::add);
+            return cells;
+        }
+
+        int size() {
+            int size = contents.entries().size() + (contents.state().present() ? 1 : 0);
+            if (!facts.isEmpty()) {
+                for (Facts.Fact<T> fact : facts.list("")) {
+                    size += (fact.cell().present() ? 1 : 0) - (contents.get(fact.key()) == null ? 0 : 1);
+                }
+            }
+            return size;
+        }
+    }
+
+    record Pending<T>(AtomicBoolean isOn, Frame<T> earlier) {}
+
+    private volatile Frame<T> frame;
+    private volatile @Nullable Map<String, Cell<T>> index;
+    private volatile @Nullable Tree<Cell<T>> indexed;
+
+    /** The changes that the index lacks, or {@code null} if it must be built again. */
+    private @Nullable List<Cell<T>> unindexed;
+
+    Display(Contents<T> contents) {
+        this.frame = new Frame<>(contents.state(), contents, Tree.empty(), Version.ABSENT, null);
+    }
+
+    Frame<T> frame() {
+        Frame<T> newest = frame;
+        Pending<T> pending = newest.pending();
+        return pending == null || pending.isOn().get() ? newest : pending.earlier();
+    }
+
+    /** Returns an entry, or {@code null} if it is absent. */
+    @Nullable
+    Cell<T> get(String key) {
+        Tree<Cell<T>> described = indexed;
+        Map<String, Cell<T>> table = index;
+        Cell<T> found = table == null ? null : table.get(key);
+        Frame<T> visible = frame();
+        Facts.Fact<T> fact = visible.facts().isEmpty() ? null : visible.facts().get(key);
+        if (fact != null) {
+            return fact.cell().present() ? fact.cell() : null;
+        }
+        return described == visible.contents().entries() && (found != null || !key.isEmpty())
+                ? found
+                : visible.contents().get(key);
+    }
+
+    /** @param isOn the switch that shows the frames of several views together, or {@code null} to show this one at once */
+    void show(Contents<T> contents, Tree<Facts.Fact<T>> facts, Version position, @Nullable AtomicBoolean isOn) {
+        Cell<T> state = contents.state();
+        Facts.Fact<T> fact = facts.isEmpty() ? null : facts.get(state.key());
+        // A write that has found no entry does not know the version of the removal.
+        if (fact != null && (state.present() || !fact.cell().version().isAbsent())) {
+            state = fact.cell();
+        }
+        frame = new Frame<>(state, contents, facts, position, isOn == null ? null : new Pending<>(isOn, frame));
+    }
+
+    void enableIndex() {
+        if (index == null) {
+            index = Map.of();
+            updateIndex();
+        }
+    }
+
+    void onChanges(List<Delta<T>> changes) {
+        for (int i = 0; unindexed != null && i < changes.size(); i++) {
+            if (!changes.get(i).key().isEmpty()) {
+                unindexed.add(changes.get(i).cell());
+            }
+        }
+    }
+
+    void onReplaced() {
+        unindexed = null;
+    }
+
+    /** Makes the index follow the frame, which must be visible. */
+    void updateIndex() {
+        Map<String, Cell<T>> table = index;
+        if (table == null) {
+            return;
+        }
+        Tree<Cell<T>> entries = frame.contents().entries();
+        if (unindexed == null) {
+            Map<String, Cell<T>> built = new ConcurrentHashMap<>(entries.size());
+            entries.list("").forEach(cell -> built.put(cell.key(), cell));
+            index = built;
+            unindexed = new ArrayList<>();
+        }
+        for (Cell<T> cell : unindexed) {
+            var unused = cell.present() ? table.put(cell.key(), cell) : table.remove(cell.key());
+        }
+        unindexed.clear();
+        indexed = entries;
+    }
+}

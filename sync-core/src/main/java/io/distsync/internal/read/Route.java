@@ -1,0 +1,341 @@
+package io.distsync.internal.read;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.FeedState;
+import io.distsync.internal.concurrent.SharedQueue;
+import io.distsync.version.Version;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the steps of one consumer. It reads them from the buffer of the view, and from the store's log if the buffer has dropped them. If
+ * the log lacks them too, it starts again with a gap and the present contents.
+ */
+@SuppressWarnings("ReferenceEquality") // steps are identified by reference
+abstract class Route<T> implements View.Starter<T> {
+
+    /*
+     * Threads. The consumer's task owns the fields. The exception is the time in which the route waits for its start. The view then writes
+     * them under the lock of the group, and the task takes that lock to learn of it.
+     */
+
+    final View<T> view;
+    final Range range;
+    final Pace pace;
+
+    private final Runnable wake;
+    private final Queue<Step<T>> pending = new ArrayDeque<>(2); // precedes the place in the buffer
+    private @Nullable Buffer<T> buffer;
+    private volatile SharedQueue<Step<T>>.@Nullable Cursor place;
+    private volatile @Nullable LogReplay replay;
+    private FeedState stateAfterReplay = FeedState.RESYNCING;
+    private FeedState stateBeforeStart = FeedState.RESYNCING;
+    private Version position = Version.ABSENT;
+
+    /** The gap with which the history of the position begins. The log continues the position only if the view has had no later one. */
+    private volatile Step.@Nullable Gap<T> lastGap;
+
+    private Step.@Nullable Commit<T> latestChange;
+    private Step.@Nullable Commit<T> latestFailure;
+    private Version ownResults = Version.ABSENT;
+    private @Nullable Version firstPosition;
+    private boolean awaitsStart = true;
+    private boolean hasStart;
+    private boolean joinsLoads;
+    private boolean awaitsSnapshot;
+    private boolean isRefused;
+    private boolean closed;
+
+    /** @param wake makes the consumer poll */
+    Route(View<T> view, Range range, Pace pace, Runnable wake) {
+        this.view = view;
+        this.range = range;
+        this.pace = pace;
+        this.wake = wake;
+        this.joinsLoads = !pace.startsAfterLoad();
+    }
+
+    /** Fixes the start. The consumer receives each commit that the view applies after the results of the node's earlier writes. */
+    final void open() {
+        synchronized (view.group) {
+            if (closed) {
+                return;
+            }
+            buffer = view.buffer(pace);
+            buffer.add(this);
+            lastGap = view.awaitsFirstPage() ? null : view.lastGap(); // That page can include later commits.
+            ownResults = view.ownResultsIn(range);
+            view.enqueue(this);
+            if (!hasStart) {
+                var unused = view.group
+                        .await(() -> hasStart || closed || isDue(null))
+                        .thenRun(this::stopAwaitingOwnResults);
+            }
+        }
+    }
+
+    private void stopAwaitingOwnResults() {
+        synchronized (view.group) {
+            if (!hasStart && !ownResults.isAbsent()) {
+                ownResults = Version.ABSENT;
+                view.startDue(null);
+            }
+        }
+    }
+
+    /** An interruption ends the wait, because the store may have lost the results. */
+    @Override
+    public final boolean isDue(@Nullable Change next) {
+        return view.hasReached(ownResults)
+                || (next != null
+                        && !ownResults.isNewerThan(next.version())
+                        && ownResults.link() != next.version().link())
+                || view.feedState() == FeedState.STALE
+                || view.lastGap() != lastGap;
+    }
+
+    @Override
+    public final boolean joinsLoads() {
+        return joinsLoads;
+    }
+
+    @Override
+    public final void start(List<Step<T>> first) {
+        Step.Gap<T> gap = view.lastGap();
+        if (firstPosition != null && view.firstLoad.refusal() == null) {
+            pending.add(
+                    gap != null && pace == Pace.LATEST_STATE
+                            ? gap
+                            : new Step.Gap<>(position, view.position(), ResetCause.OVERFLOW));
+        } else if (gap != null && gap != lastGap && !pace.startsAfterLoad()) {
+            pending.add(gap);
+        }
+        pending.addAll(first);
+        pending.add(new Step.State<>(view.feedState()));
+        lastGap = gap;
+        position = view.position();
+        firstPosition = firstPosition == null ? position : firstPosition;
+        ownResults = Version.ABSENT;
+        hasStart = true;
+        if (pace == Pace.LATEST_STATE) {
+            latestChange = buffer().newestChange();
+            latestFailure = buffer().newestFailure();
+        } else {
+            place = buffer().newPlace();
+        }
+    }
+
+    @Override
+    public final void wake() {
+        wake.run();
+    }
+
+    /** Returns the position at which the consumer has started. Valid after its first jump. */
+    final Version firstPosition() {
+        return Objects.requireNonNull(firstPosition);
+    }
+
+    /** Returns the next step of the view, or {@code null} if there is none at present. The consumer is woken when that changes. */
+    final @Nullable Step<T> next() {
+        while (!isRefused) {
+            if (awaitsStart) {
+                synchronized (view.group) {
+                    if (!hasStart) {
+                        return stateBeforeStart();
+                    }
+                    awaitsStart = false;
+                }
+            }
+            if (pending.peek() instanceof Step.Loading<T> loading
+                    && !loading.snapshot().isDone()) {
+                return null;
+            }
+            Step<T> step = pending.poll();
+            if (step == null && !fetch()) {
+                return null;
+            }
+            step = step == null ? null : pass(step);
+            if (step != null) {
+                return step;
+            }
+        }
+        return null;
+    }
+
+    /** A consumer without contents is not current. */
+    private @Nullable Step<T> stateBeforeStart() {
+        FeedState before = stateBeforeStart;
+        stateBeforeStart = view.feedState() == FeedState.STALE ? FeedState.STALE : FeedState.RESYNCING;
+        return stateBeforeStart == before ? null : new Step.State<>(stateBeforeStart);
+    }
+
+    /** Moves over a step. Returns {@code null} for an abandoned load and for its commits. */
+    private @Nullable Step<T> pass(Step<T> step) {
+        if (step instanceof Step.Commit<T> commit) {
+            if (awaitsSnapshot) {
+                return null;
+            }
+            position = commit.end();
+        } else if (step instanceof Step.Loading<T> loading) {
+            awaitsSnapshot = true;
+            return loading.snapshot().join().map(this::pass).orElse(null);
+        } else if (step instanceof Step.Snapshot<T> snapshot) {
+            awaitsSnapshot = false;
+            position = snapshot.position();
+        } else if (step instanceof Step.Gap<T> gap) {
+            awaitsSnapshot = view.hasSnapshots();
+            position = awaitsSnapshot ? position : gap.to();
+            lastGap = gap.cause() == ResetCause.OVERFLOW ? lastGap : gap;
+        }
+        isRefused = step instanceof Step.Refused;
+        return step;
+    }
+
+    /** Adds to the pending steps, or changes their source. Returns false if the consumer must wait. */
+    private boolean fetch() {
+        LogReplay running = replay;
+        SharedQueue<Step<T>>.Cursor unread = place;
+        if (running != null) {
+            return fetchFromLog(running);
+        } else if (unread == null) {
+            return fetchLatest();
+        } else if (!unread.hasNext()) {
+            return false;
+        }
+        Step<T> step = unread.next();
+        if (step != null) {
+            pending.add(step);
+        } else if (!tryReplay(unread)) {
+            restart();
+        }
+        return true;
+    }
+
+    private boolean tryReplay(SharedQueue<Step<T>>.Cursor unread) {
+        synchronized (view.group) {
+            if (view.context.settings().listenerBuffer() > 0 || pace == Pace.BUFFERED_COMMITS || !isInHistoryOfView()) {
+                return false;
+            }
+            unread.skip();
+            stateAfterReplay = view.feedState();
+            replay = new LogReplay(view.format.topic().name(), position, view.position(), wake, view.context);
+            return true;
+        }
+    }
+
+    private boolean isInHistoryOfView() {
+        return !awaitsSnapshot && lastGap == view.lastGap() && view.firstLoad.refusal() == null;
+    }
+
+    private boolean fetchFromLog(LogReplay running) {
+        List<Change> commit = running.poll();
+        if (commit != null) {
+            Decoder<T> decoder = new Decoder<>(view.format, range);
+            if (pace.isForState()) {
+                commit.forEach(change -> pending.add(decoder.decode(change)));
+            } else {
+                pending.add(decoder.decode(commit));
+            }
+        } else if (running.hasFailed()) {
+            restart();
+        } else if (running.isComplete()) {
+            replay = null;
+            pending.add(new Step.State<>(stateAfterReplay));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean fetchLatest() {
+        synchronized (view.group) {
+            if (closed) {
+                return false;
+            } else if (!isInHistoryOfView()) {
+                enqueueAgain();
+            } else if (latestFailure != buffer().newestFailure()) {
+                latestFailure = buffer().newestFailure();
+                pending.add(latestFailure);
+            } else if (latestChange != buffer().newestChange()) {
+                latestChange = buffer().newestChange();
+                pending.add(latestChange);
+            } else {
+                return false;
+            }
+            return true;
+        }
+    }
+
+    private void restart() {
+        boolean reloads = view.prepareReload();
+        synchronized (view.group) {
+            joinsLoads = reloads;
+            enqueueAgain();
+        }
+        if (reloads) {
+            view.subscribe(Version.ABSENT);
+        }
+    }
+
+    private void enqueueAgain() {
+        leaveBuffer();
+        awaitsStart = true;
+        hasStart = false;
+        joinsLoads &= !view.isShared();
+        stateBeforeStart = FeedState.CURRENT;
+        if (!closed) {
+            view.enqueue(this);
+        }
+    }
+
+    private void leaveBuffer() {
+        SharedQueue<Step<T>>.Cursor unread = place;
+        place = null;
+        replay = null;
+        if (unread != null) {
+            unread.close();
+        }
+    }
+
+    /** Returns whether the consumer has taken each step that the view has published. The caller holds the lock. */
+    final boolean isAtView() {
+        return !awaitsStart && pending.isEmpty() && lag() == 0 && isInHistoryOfView() && view.hasContents();
+    }
+
+    /** Returns whether the commits in the buffer do not lead from the consumer to the view. Any thread may call this method. */
+    final boolean isBehindBuffer() {
+        SharedQueue<Step<T>>.Cursor unread = place;
+        return unread == null || unread.hasOverflowed() || replay != null || lastGap != view.lastGap();
+    }
+
+    /** Returns the number of unread steps in the buffer and changes in the log. Any thread may call this method. */
+    long lag() {
+        if (pace == Pace.LATEST_STATE) {
+            synchronized (view.group) {
+                return buffer == null
+                                || (latestChange == buffer.newestChange() && latestFailure == buffer.newestFailure())
+                        ? 0
+                        : 1;
+            }
+        }
+        LogReplay running = replay;
+        SharedQueue<Step<T>>.Cursor unread = place;
+        return (unread == null ? 0 : unread.lag()) + (running == null ? 0 : running.remaining());
+    }
+
+    private Buffer<T> buffer() {
+        return Objects.requireNonNull(buffer);
+    }
+
+    /** Releases the steps that no other consumer needs. */
+    void close() {
+        synchronized (view.group) {
+            closed = true;
+            leaveBuffer();
+            view.remove(this);
+        }
+    }
+}

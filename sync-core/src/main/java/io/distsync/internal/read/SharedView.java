@@ -1,0 +1,257 @@
+package io.distsync.internal.read;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Scope;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.deployment.Rewinds;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.version.Version;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The view of a topic, a prefix or an entry that all handles and listeners of a node share. It also shows the node's own results. */
+final class SharedView<T> extends View<T> {
+
+    /** Operators configure this logger by its name. */
+    static final Logger log = LoggerFactory.getLogger("io.distsync.internal.read.Replica");
+
+    final Display<T> display;
+    final Range stateRange;
+
+    /** The status of the state, which an undecodable value of another key does not affect. */
+    final ViewStatus stateStatus;
+
+    private final Facts<T> facts = new Facts<>();
+    private final BooleanSupplier isCovered;
+
+    @SuppressWarnings("UnusedVariable") // only prevents garbage collection
+    private final Object keptReachable;
+
+    /** Created by the first waiter, because most views never have one. */
+    private volatile @Nullable ChangeSignal signal;
+
+    private @Nullable Change lastStateChange;
+    private @Nullable Entry loadedState;
+    private @Nullable Version firstVersion;
+    private boolean wroteWhileLoading;
+    private boolean isLagging;
+
+    /** The number of handles, which {@link SharedViews} maintains. */
+    int handles;
+
+    /** Whether a listener has asked if the topic has a state at all. */
+    boolean isUseChecked;
+
+    /**
+     * @param isCovered returns whether a wider view holds the same cells
+     * @param keptReachable an object that must stay reachable while this view is subscribed
+     */
+    SharedView(
+            ViewGroup group,
+            Decoder<T> decoder,
+            ServiceContext context,
+            BooleanSupplier isCovered,
+            Object keptReachable) {
+        super(
+                group,
+                decoder,
+                decoder.range().isPrefix()
+                        ? Scope.entries()
+                        : Scope.keys(decoder.range().keys()),
+                context);
+        this.display = new Display<>(contents());
+        this.stateRange = range.isPrefix() ? Range.STATE : range;
+        this.stateStatus = range.isPrefix() ? new ViewStatus(context) : status;
+        this.isCovered = isCovered;
+        this.keptReachable = keptReachable;
+    }
+
+    @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
+    boolean isCharged() {
+        return !hasEnded() && (range.isAll() || !isCovered.getAsBoolean());
+    }
+
+    // --- own results, with the lock held ----------------------------------------------------------------------------
+
+    /** Shows the state from the pipeline's cache until the first load. */
+    void seed(Version version, Payload payload) {
+        confirm("", version, payload, version);
+        facts.expectInFeed();
+        wroteWhileLoading = false;
+        show(null);
+    }
+
+    /** Notes that a key had this version at a position. The payload is {@code null} if the entry was absent. */
+    void confirm(String key, Version version, @Nullable Payload payload, Version position) {
+        if (!hasEnded()) {
+            wroteWhileLoading |= !firstLoad.isLoaded();
+            try {
+                facts.add(
+                        payload == null ? Cell.absent(format, key, version) : Cell.of(format, key, version, payload),
+                        position);
+            } catch (UndecodableStateException e) {
+                // reported when the feed delivers the value
+            }
+        }
+    }
+
+    /** Without the signals of the feed, the view of an entry cannot learn that it has passed a position without a change. */
+    @Override
+    Version ownResultsIn(Range wanted) {
+        boolean seesAllPositions = range.isPrefix() || phase() != null;
+        return facts.newest(cell -> wanted.contains(cell.key())
+                && (seesAllPositions || !cell.version().isAbsent()));
+    }
+
+    /** Returns the state as the feed has delivered it, or {@code null} if it is absent or undecodable. */
+    @Nullable
+    CachedEntry knownState() {
+        Cell<T> state = contents().state();
+        if (lastStateChange != null
+                && state.present()
+                && lastStateChange.version().equals(state.version())) {
+            return new CachedEntry(state.version(), lastStateChange.payload());
+        }
+        return loadedState != null && loadedState.version().equals(state.version())
+                ? new CachedEntry(state.version(), loadedState.payload())
+                : null;
+    }
+
+    // --- the feed ---------------------------------------------------------------------------------------------------
+
+    @Override
+    void applyPage(Page page) {
+        if (!page.entries().isEmpty() && page.entries().get(0).key().isEmpty()) {
+            loadedState = page.entries().get(0);
+        }
+        super.applyPage(page);
+    }
+
+    @Override
+    void onStateChange(Change change) {
+        lastStateChange = range.isAll() ? change : null;
+        loadedState = null;
+    }
+
+    @Override
+    void onApplied(Step.Commit<T> commit) {
+        display.onChanges(commit.changes());
+    }
+
+    @Override
+    void onReplaced() {
+        display.onReplaced();
+        facts.onReload(contents());
+        firstVersion = firstVersion == null ? contents().state().version() : firstVersion;
+    }
+
+    @Override
+    void applyGap(Step.Gap<T> gap) {
+        boolean hasData = display.frame().size() > 0 || !state().version().isAbsent(); // A removed topic has none.
+        if (hasData && format.topic().options().idleMillis() == Long.MAX_VALUE) {
+            Rewinds.onReset(context.backend(), format.topic().name(), gap.from(), gap.to());
+        }
+        if (feedState() == FeedState.CURRENT || !gap.to().isNewerThan(gap.from())) {
+            facts.expectInReload();
+        }
+        LogEvent.VIEW_RESET
+                .on(log)
+                .log(
+                        "Topic '{}': the changes after {} up to {} are no longer available; reloading the view",
+                        format.givenName(),
+                        gap.from(),
+                        gap.to());
+        lastStateChange = null;
+        loadedState = null;
+        super.applyGap(gap);
+    }
+
+    @Override
+    void applyState(FeedState next) {
+        if (feedState() == FeedState.CURRENT && next != FeedState.CURRENT) {
+            facts.expectInReload();
+        } else if (feedState() == FeedState.STALE && next == FeedState.RESYNCING) {
+            facts.expectInFeed();
+        } else if (next == FeedState.CURRENT) {
+            facts.onCurrent(contents());
+        }
+        super.applyState(next);
+    }
+
+    @Override
+    public void show(@Nullable AtomicBoolean isOn) {
+        Version reached = hasContents() ? position() : display.frame().position();
+        facts.onPosition(reached, contents());
+        display.show(contents(), facts.byKey(), reached, isOn);
+    }
+
+    @Override
+    public void announce() {
+        display.updateIndex();
+        status.change(contents().stateOf(range, feedState()));
+        stateStatus.change(contents().stateOf(stateRange, feedState()));
+        if (!firstLoad.isDone() && firstVersion != null && feedState() != FeedState.RESYNCING) {
+            firstLoad.loaded();
+        }
+        // Consumers do not wait for the reload of a whole range, which can take minutes.
+        boolean lags =
+                phase() == Phase.READING && firstLoad.isLoaded() && !hasEnded() && !(range.isPrefix() && isLoading());
+        if (lags != isLagging) {
+            isLagging = lags;
+            group.addLagging(lags ? 1 : -1);
+        }
+        super.announce();
+        signalAll();
+    }
+
+    // --- handles ----------------------------------------------------------------------------------------------------
+
+    Cell<T> state() {
+        return display.frame().state();
+    }
+
+    /** Returns whether the published contents include a position. */
+    boolean shows(Version position) {
+        return Commits.hasReached(display.frame().position(), position);
+    }
+
+    /** Returns the version that the first load has found, or {@code null} if it is pending or may include an own write. */
+    @Nullable
+    Version loadedVersion() {
+        synchronized (group) {
+            return wroteWhileLoading ? null : firstVersion;
+        }
+    }
+
+    /** Returns the signal for each change of the state. */
+    ChangeSignal signal() {
+        synchronized (group) {
+            ChangeSignal created = Objects.requireNonNullElseGet(signal, ChangeSignal::new);
+            signal = created;
+            return created;
+        }
+    }
+
+    void signalAll() {
+        ChangeSignal existing = signal;
+        if (existing != null) {
+            existing.signalAll();
+        }
+    }
+}

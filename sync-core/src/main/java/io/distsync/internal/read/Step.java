@@ -1,0 +1,115 @@
+package io.distsync.internal.read;
+
+import io.distsync.backend.FeedState;
+import io.distsync.version.Version;
+import java.lang.ref.WeakReference;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One event on the way of a consumer through its topic. */
+sealed interface Step<T> {
+
+    /**
+     * The changes of a commit, with the first non-empty headers among them.
+     *
+     * @param failures the changes that cannot be decoded
+     * @param result the contents of the view after the commit, which spare a consumer the work of applying it. The reference is weak, so
+     *     that a backlog holds no old trees
+     */
+    record Commit<T>(
+            List<Delta<T>> changes,
+            List<Contents.Failure> failures,
+            Map<String, String> headers,
+            Version end,
+            @Nullable WeakReference<Contents<T>> result)
+            implements Step<T> {
+
+        Commit<T> leadingTo(Contents<T> contents) {
+            return new Commit<>(changes, failures, headers, end, new WeakReference<>(contents));
+        }
+
+        Commit<T> withChanges(List<Delta<T>> others) {
+            return new Commit<>(others, failures, headers, end, result);
+        }
+
+        Commit<T> within(Range range) {
+            return new Commit<>(
+                    changes.stream()
+                            .filter(change -> range.contains(change.key()))
+                            .toList(),
+                    failures.stream()
+                            .filter(failure -> range.contains(failure.key()))
+                            .toList(),
+                    headers,
+                    end,
+                    result);
+        }
+
+        boolean isEmpty() {
+            return changes.isEmpty() && failures.isEmpty();
+        }
+
+        Contents<T> applyTo(Contents<T> before, Keep keep) {
+            Contents<T> contents = before;
+            for (int i = 0; i < changes.size(); i++) {
+                Cell<T> cell = changes.get(i).cell();
+                contents = switch (keep) {
+                    case VALUES -> contents.with(cell);
+                    case VERSIONS -> contents.with(cell.stripped());
+                    case NOTHING ->
+                        contents.withUndecodable(contents.undecodable().without(cell.key()));
+                };
+            }
+            for (int i = 0; i < failures.size(); i++) {
+                contents = isReplaced(failures.get(i)) ? contents : contents.with(failures.get(i));
+            }
+            return contents;
+        }
+
+        private boolean isReplaced(Contents.Failure failure) {
+            return changes.stream()
+                    .anyMatch(change -> change.key().equals(failure.key())
+                            && change.version().isNewerThan(failure.version()));
+        }
+    }
+
+    /**
+     * The contents at a position. The commits after that position follow.
+     *
+     * @param unknownKeys the keys of entries that exist although the contents may lack them
+     * @param pages the entries as a load has read them, which can be newer than the position
+     * @param end the position at which that load was complete
+     */
+    record Snapshot<T>(
+            Contents<T> contents,
+            Version position,
+            Collection<String> unknownKeys,
+            @Nullable List<Paged<T>> pages,
+            Version end)
+            implements Step<T> {}
+
+    /** An entry of a page. */
+    record Paged<T>(Cell<T> cell, @Nullable String leaseId) {}
+
+    /** A snapshot that is still loading. The result is empty if a reset ends the load. Consumers never see this step. */
+    record Loading<T>(CompletableFuture<Optional<Snapshot<T>>> snapshot) implements Step<T> {}
+
+    /** The move of a consumer from the contents that it had to those of a snapshot. */
+    record Jump<T>(
+            Contents<T> from,
+            Contents<T> to,
+            Version position,
+            @Nullable List<Paged<T>> pages) implements Step<T> {}
+
+    /** Missed changes. A jump follows, unless the subscription has no snapshots. */
+    record Gap<T>(Version from, Version to, ResetCause cause) implements Step<T> {}
+
+    record State<T>(FeedState state) implements Step<T> {}
+
+    /** The refusal of a view that is too large. No step follows. */
+    record Refused<T>(Throwable reason) implements Step<T> {}
+}

@@ -1,0 +1,515 @@
+package io.distsync.internal.read;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Subscription;
+import io.distsync.error.RejectedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.backend.feed.Commits;
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.backend.feed.MergingListener;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.context.UndecodableValues;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One subscription of the backend, with the contents of its range. The view loads them, applies each commit, and passes both to its
+ * consumers as {@link Step}s.
+ *
+ * <p>The class exceeds 400 lines because each event of the feed also decides where waiting consumers start.
+ *
+ * @param <T> the type of the topic's values
+ */
+abstract class View<T> implements MergingListener, ViewGroup.Member {
+
+    /*
+     * Threads. The monitor of the group guards the fields. Each event is published before the monitor is released, so other threads find
+     * the contents, the position and the ends of the buffers in agreement.
+     */
+
+    /** A consumer that waits for its first step, at its registration or after an overflow. */
+    interface Starter<T> extends Buffer.Reader {
+
+        /** Returns whether the consumer can start at the present position, or before the given change. */
+        boolean isDue(@Nullable Change next);
+
+        /** Returns whether the consumer can start with a load that is not complete. */
+        boolean joinsLoads();
+
+        /** Takes a place at the end of the buffer, after these steps. */
+        void start(List<Step<T>> first);
+    }
+
+    final ViewGroup group;
+    final TopicFormat<T> format;
+    final ServiceContext context;
+    final Range range;
+    final Scope scope;
+    final FirstLoad firstLoad;
+    final ViewStatus status;
+
+    private final Decoder<T> decoder;
+    private final ViewSize size;
+    private final List<Starter<T>> starters = new ArrayList<>();
+    private final List<Runnable> afterPublishing = new ArrayList<>();
+
+    /** The consumers of the state have their own buffer, so that changes of other keys neither wake them nor make them overflow. */
+    private @Nullable Buffer<T> states;
+
+    private @Nullable Buffer<T> commits;
+    private @Nullable Subscription subscription;
+    private Contents<T> contents;
+    private Version position = Version.ABSENT;
+    private FeedState feedState = FeedState.RESYNCING;
+    private @Nullable Load<T> load;
+    private boolean hasContents;
+    private boolean awaitsFirstPage = true;
+    private boolean holdsEvents;
+    private boolean ended;
+    private volatile Step.@Nullable Gap<T> lastGap;
+
+    /** Stays {@code null} if the backend hides the signals of the feed. */
+    private volatile @Nullable Phase phase;
+
+    View(ViewGroup group, Decoder<T> decoder, Scope scope, ServiceContext context) {
+        this.group = group;
+        this.decoder = decoder;
+        this.format = decoder.format();
+        this.range = decoder.range();
+        this.scope = scope;
+        this.context = context;
+        this.firstLoad = new FirstLoad(context, "topic", format.givenName());
+        this.status = new ViewStatus(context);
+        this.size = new ViewSize(context);
+        this.contents = Contents.empty(format, range);
+    }
+
+    /** Returns whether the view counts against the limit of the node. */
+    boolean isCharged() {
+        return true;
+    }
+
+    // --- the subscription -------------------------------------------------------------------------------------------
+
+    /** Subscribes without waiting for the store. The caller must not hold the lock. */
+    final void subscribe(Version after) {
+        synchronized (group) {
+            position = after;
+            awaitsFirstPage = hasSnapshots() && after.isAbsent();
+            startDue(null);
+        }
+        Subscription started = context.backend().follow(format.topic().name(), after, scope, this);
+        synchronized (group) {
+            if (!ended) {
+                subscription = started;
+                return;
+            }
+        }
+        started.close();
+    }
+
+    /** The caller must not hold the lock, because this method waits for a callback that may need it. */
+    final void unsubscribe() {
+        Subscription current;
+        synchronized (group) {
+            current = subscription;
+            subscription = null;
+        }
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    /** Ends the subscription if the view has no contents with which it could reset a consumer. The caller then subscribes again. */
+    final boolean prepareReload() {
+        synchronized (group) {
+            if (hasContents || isLoading() || ended || !hasSnapshots()) {
+                return false;
+            }
+        }
+        unsubscribe();
+        synchronized (group) {
+            group.discard(this);
+            dropEntries();
+            abandonLoad();
+            applyState(FeedState.RESYNCING);
+            awaitsFirstPage = true;
+            group.publish(this);
+        }
+        return true;
+    }
+
+    /** Ends the subscription. Handles keep their last values and become stale. */
+    final void close() {
+        synchronized (group) {
+            end();
+            group.remove(this);
+            group.publish(this);
+        }
+        unsubscribe();
+    }
+
+    final void end() {
+        firstLoad.close();
+        applyState(FeedState.STALE);
+        abandonLoad();
+        size.release();
+        ended = true;
+    }
+
+    // --- the feed ---------------------------------------------------------------------------------------------------
+
+    @Override
+    public final String prefix() {
+        return range.prefix();
+    }
+
+    @Override
+    public final FeedObserver observer() {
+        return group;
+    }
+
+    @Override
+    public final void onPhase(Phase next) {
+        synchronized (group) {
+            holdsEvents = next != Phase.READING;
+            accept(() -> phase = next);
+        }
+    }
+
+    @Override
+    public final void onSnapshot(Page page) {
+        accept(() -> applyPage(page));
+    }
+
+    @Override
+    public final void onChanges(List<Change> changes) {
+        synchronized (group) {
+            if (group.isAlone() && !ended) {
+                applyCommit(changes);
+                group.publish(this);
+            } else {
+                accept(() -> applyCommit(changes));
+            }
+        }
+    }
+
+    @Override
+    public final void onReset(Version from, Version to) {
+        accept(() -> applyGap(new Step.Gap<>(from, to, ResetCause.HISTORY_GONE)));
+    }
+
+    @Override
+    public final void onState(FeedState state) {
+        synchronized (group) {
+            if (!ended) {
+                group.run(this, () -> applyState(state));
+            }
+        }
+    }
+
+    private void accept(Runnable event) {
+        Runnable unlessEnded = () -> {
+            if (!ended) {
+                event.run();
+            }
+        };
+        synchronized (group) {
+            if (ended) {
+                return;
+            }
+            if (holdsEvents && !group.isAlone()) {
+                group.hold(this, unlessEnded);
+            } else {
+                group.run(this, unlessEnded);
+            }
+        }
+    }
+
+    void applyPage(Page page) {
+        Load<T> pending = load == null ? startLoad(page.head()) : load;
+        pending.add(page, this::report);
+        firstLoad.advance(page.entries().size());
+        finishEvent();
+    }
+
+    private Load<T> startLoad(Version head) {
+        if (firstLoad.started() && !head.isAbsent()) {
+            lastGap = new Step.Gap<>(Version.ABSENT, head, ResetCause.LATE_START);
+        }
+        Load<T> started = new Load<>(decoder, contents, head);
+        load = started;
+        position = head;
+        awaitsFirstPage = false;
+        append(started.snapshot(), contents.charge());
+        startDue(null);
+        return started;
+    }
+
+    private void applyCommit(List<Change> changes) {
+        startDue(changes.get(0));
+        Step.Commit<T> commit = changes.size() == 1
+                ? decode(changes.get(0))
+                : Decoder.join(changes.stream().map(this::decode).toList());
+        position = commit.end();
+        if (load != null) {
+            load.add(changes, commit);
+        } else {
+            contents = commit.applyTo(contents, hasContents ? Keep.VALUES : Keep.NOTHING);
+            onApplied(commit);
+        }
+        if (commits != null && !commit.isEmpty()) {
+            commits.append(load == null && isShared() ? commit.leadingTo(contents) : commit);
+        }
+        finishEvent();
+    }
+
+    private Step.Commit<T> decode(Change change) {
+        Step.Commit<T> step = decoder.decode(change);
+        if (!step.failures().isEmpty()) {
+            report(step.failures().get(0));
+        }
+        if (change.key().equals(contents.state().key())) {
+            onStateChange(change);
+            if (states != null) {
+                states.appendState(step);
+            }
+        }
+        return step;
+    }
+
+    private void report(Contents.Failure failure) {
+        var unused =
+                UndecodableValues.report(context, format, failure.key(), failure.version(), (UndecodableStateException)
+                        Objects.requireNonNull(failure.error().getCause()));
+    }
+
+    private void finishEvent() {
+        RejectedException refusal = checkSize();
+        if (refusal != null) {
+            refuse(refusal);
+        } else if (load != null && load.isComplete()) {
+            contents = load.complete(afterPublishing::add);
+            load = null;
+            hasContents = true;
+            buffers().forEach(Buffer::onLoaded);
+            onReplaced();
+        }
+        startDue(null);
+    }
+
+    /** Reports the size to the node, and returns the reason if the view does not fit. */
+    final @Nullable RejectedException checkSize() {
+        long bytes = load != null ? load.charge() : contents.charge();
+        return size.refusal(
+                format.givenName(),
+                load != null ? load.size() : contents.entries().size(),
+                bytes > 0 && isCharged() ? bytes : 0);
+    }
+
+    private void refuse(RejectedException refusal) {
+        firstLoad.refuse(refusal);
+        end();
+        dropEntries();
+        onReplaced();
+        append(new Step.Refused<>(refusal), 0);
+        context.dispatcher().execute(this::unsubscribe);
+    }
+
+    void applyGap(Step.Gap<T> gap) {
+        abandonLoad();
+        awaitsFirstPage = hasSnapshots();
+        position = hasSnapshots() ? position : gap.to();
+        lastGap = gap;
+        append(gap, 0);
+    }
+
+    void applyState(FeedState state) {
+        if (commits != null && state != feedState) {
+            commits.append(new Step.State<>(state), 0);
+        }
+        feedState = state;
+    }
+
+    /** Receives a commit that the contents now include. */
+    abstract void onApplied(Step.Commit<T> commit);
+
+    /** Receives a change of the state, also during a load. */
+    void onStateChange(Change change) {}
+
+    /** Signals that a load or a refusal has replaced the contents. */
+    abstract void onReplaced();
+
+    private void abandonLoad() {
+        if (load != null) {
+            load.abandon();
+            load = null;
+            hasContents = false; // They are behind the position.
+        }
+    }
+
+    final void dropEntries() {
+        contents = contents.withoutEntries();
+        hasContents = false;
+        size.release();
+    }
+
+    private void append(Step<T> step, long heldBytes) {
+        buffers().forEach(buffer -> buffer.append(step, heldBytes));
+    }
+
+    private Stream<Buffer<T>> buffers() {
+        return Stream.of(states, commits).filter(Objects::nonNull);
+    }
+
+    @Override
+    public void announce() {
+        if (!afterPublishing.isEmpty()) {
+            afterPublishing.forEach(Runnable::run);
+            afterPublishing.clear();
+        }
+        if (states != null) {
+            states.publish();
+        }
+        if (commits != null) {
+            commits.publish();
+        }
+    }
+
+    // --- consumers, with the lock held ------------------------------------------------------------------------------
+
+    final Buffer<T> buffer(Pace pace) {
+        if (pace.isForState()) {
+            states = states == null ? new Buffer<>(context) : states;
+            return states;
+        }
+        commits = commits == null ? new Buffer<>(context) : commits;
+        return commits;
+    }
+
+    final void remove(Starter<T> consumer) {
+        starters.remove(consumer);
+        states = states == null ? null : states.without(consumer);
+        commits = commits == null ? null : commits.without(consumer);
+    }
+
+    /** Starts a consumer as soon as both it and the view are ready. */
+    final void enqueue(Starter<T> starter) {
+        if (!tryStart(starter, null)) {
+            starters.add(starter);
+        }
+    }
+
+    final void startDue(@Nullable Change next) {
+        if (!starters.isEmpty()) {
+            starters.removeIf(starter -> {
+                boolean started = tryStart(starter, next);
+                if (started) {
+                    starter.wake();
+                }
+                return started;
+            });
+        }
+    }
+
+    private boolean tryStart(Starter<T> starter, @Nullable Change next) {
+        Throwable refusal = firstLoad.refusal();
+        if (refusal != null) {
+            starter.start(List.of(new Step.Refused<>(refusal)));
+        } else if (ended || awaitsFirstPage || (load != null && !starter.joinsLoads()) || !starter.isDue(next)) {
+            return false;
+        } else if (load != null) {
+            starter.start(List.of(load.snapshot()));
+        } else {
+            starter.start(hasContents ? List.of(snapshot()) : List.of());
+        }
+        return true;
+    }
+
+    /** A private view has no earlier values for its undecodable entries, so its consumer keeps its own. */
+    private Step.Snapshot<T> snapshot() {
+        List<String> unknownKeys = isShared()
+                ? List.of()
+                : contents.undecodable().list("").stream()
+                        .map(Contents.Failure::key)
+                        .toList();
+        return new Step.Snapshot<>(contents, position, unknownKeys, null, position);
+    }
+
+    /** Returns the position from which a new consumer includes the results of this node's writes in its range. */
+    Version ownResultsIn(Range wanted) {
+        return Version.ABSENT;
+    }
+
+    /** Returns whether the view has received its changes up to a position. The feed does not pass it those of other keys. */
+    final boolean hasReached(Version goal) {
+        return Commits.hasReached(position, goal)
+                || (phase == Phase.JOINED && !range.isPrefix() && Commits.hasReached(group.position(), goal));
+    }
+
+    /** Returns whether no view can be behind this one. This method needs no lock. */
+    final boolean isInStep() {
+        return phase == null || (phase == Phase.JOINED && group.lagging() == 0);
+    }
+
+    /** Returns whether a consumer may move to a position without running ahead of another view. */
+    final boolean mayDeliver(Version end) {
+        if (isInStep() || feedState == FeedState.STALE || group.sharedViews() == (isShared() ? 1 : 0)) {
+            return true;
+        }
+        return group.lagging() == 0
+                && (Commits.hasReached(group.position(), end) || Commits.hasReached(group.position(), position));
+    }
+
+    final Contents<T> contents() {
+        return contents;
+    }
+
+    /** Returns the version up to which the feed has delivered the changes. */
+    final Version position() {
+        return position;
+    }
+
+    final FeedState feedState() {
+        return feedState;
+    }
+
+    final @Nullable Phase phase() {
+        return phase;
+    }
+
+    /** Returns the gap with which the present history of the view begins. This method needs no lock. */
+    final Step.@Nullable Gap<T> lastGap() {
+        return lastGap;
+    }
+
+    final boolean hasSnapshots() {
+        return !(scope instanceof Scope.Log);
+    }
+
+    final boolean awaitsFirstPage() {
+        return awaitsFirstPage;
+    }
+
+    final boolean isLoading() {
+        return awaitsFirstPage || load != null;
+    }
+
+    /** Returns whether the contents are those at the position. */
+    final boolean hasContents() {
+        return hasContents && !isLoading();
+    }
+
+    final boolean hasEnded() {
+        return ended;
+    }
+}

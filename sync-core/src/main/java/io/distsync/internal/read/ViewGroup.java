@@ -1,0 +1,178 @@
+package io.distsync.internal.read;
+
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.time.Scheduler;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes the views of one topic together. Its monitor is the lock of all these views and their buffers. */
+final class ViewGroup implements FeedObserver {
+
+    /*
+     * The feed passes a commit to one subscription after the other, and then signals its position. The views hold their events back until
+     * that signal. All of them then apply the commit under the lock, one volatile write shows the results, and only then do consumers
+     * wake. A view that still reads on its own, or that receives no signals, publishes at once.
+     */
+
+    /** A view. The lock is held during each call. */
+    interface Member {
+
+        /** Returns whether the view keeps its contents for all handles and consumers of its range. */
+        boolean isShared();
+
+        /** Shows the contents to handles; see {@link Display#show}. */
+        void show(@Nullable AtomicBoolean isOn);
+
+        /** Passes on what is visible now. */
+        void announce();
+    }
+
+    private record Event(Member member, Runnable action) {}
+
+    private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
+
+    private final ServiceContext context;
+    private final List<Event> held = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private Version position = Version.ABSENT;
+    private int views;
+    private int sharedViews;
+
+    /** False while the only view receives every commit, and so knows the position itself. */
+    private volatile boolean needsSignals;
+
+    /** The number of views that handles read although they may be behind the feed. */
+    private volatile int lagging;
+
+    ViewGroup(ServiceContext context) {
+        this.context = context;
+    }
+
+    void add(Member view, Range range) {
+        needsSignals = ++views > 1 || !range.isPrefix();
+        sharedViews += view.isShared() ? 1 : 0;
+    }
+
+    void remove(Member view) {
+        discard(view);
+        views--;
+        sharedViews -= view.isShared() ? 1 : 0;
+    }
+
+    int sharedViews() {
+        return sharedViews;
+    }
+
+    Version position() {
+        return position;
+    }
+
+    int lagging() {
+        return lagging;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // guarded by the lock
+    void addLagging(int count) {
+        lagging += count;
+    }
+
+    /** Returns whether a view can skip {@link #hold} and {@link #run}, and {@linkplain #publish(Member) publish} on its own. */
+    boolean isAlone() {
+        return views == 1 && held.isEmpty();
+    }
+
+    /** Defers an event of the feed until the next signal. */
+    void hold(Member member, Runnable action) {
+        held.add(new Event(member, action));
+    }
+
+    /** Forgets the events of a subscription that has ended. */
+    void discard(Member member) {
+        held.removeIf(event -> event.member() == member);
+    }
+
+    /** Applies and publishes an event of the feed, after the deferred ones. */
+    void run(Member member, Runnable action) {
+        hold(member, action);
+        flush();
+    }
+
+    @Override
+    public void onPosition(Version reached) {
+        if (needsSignals) {
+            synchronized (this) {
+                position = reached;
+                flush();
+            }
+        }
+    }
+
+    private void flush() {
+        Set<Member> changed = held.isEmpty() ? Set.of() : new LinkedHashSet<>();
+        for (Event event : held) {
+            changed.add(event.member());
+            Dispatcher.guard(event.action());
+        }
+        held.clear();
+        publish(changed);
+    }
+
+    void publish(Collection<? extends Member> changed) {
+        if (changed.size() > 1) {
+            AtomicBoolean isOn = new AtomicBoolean();
+            changed.forEach(member -> member.show(isOn));
+            isOn.set(true);
+        }
+        changed.forEach(member -> member.show(null)); // also releases the earlier frames
+        changed.forEach(Member::announce);
+        endWaits();
+    }
+
+    void publish(Member changed) {
+        changed.show(null);
+        changed.announce();
+        endWaits();
+    }
+
+    /** As {@link #when}, but the result is false after the timeout of the service. */
+    CompletableFuture<Boolean> await(BooleanSupplier condition) {
+        CompletableFuture<Boolean> result = when(condition);
+        if (!result.isDone()) {
+            Scheduler.Cancellable timeout = context.timer()
+                    .schedule(() -> result.complete(false), context.settings().timeout());
+            var unused = result.thenRun(timeout::cancel);
+        }
+        return result;
+    }
+
+    /** Returns a future that completes under the lock, as soon as the published views meet the condition. */
+    synchronized CompletableFuture<Boolean> when(BooleanSupplier condition) {
+        if (condition.getAsBoolean()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Waiter waiter = new Waiter(condition, new CompletableFuture<>());
+        waiters.add(waiter);
+        return waiter.result();
+    }
+
+    private void endWaits() {
+        if (!waiters.isEmpty()) {
+            for (Waiter waiter : List.copyOf(waiters)) {
+                if (waiter.condition().getAsBoolean()) {
+                    waiter.result().complete(true);
+                }
+            }
+            waiters.removeIf(waiter -> waiter.result().isDone());
+        }
+    }
+}
