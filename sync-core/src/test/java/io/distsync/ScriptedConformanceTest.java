@@ -3,6 +3,7 @@ package io.distsync;
 import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.prerequisite.Prerequisite.DEFAULT_PAYLOAD_LIMIT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
+import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_FEED;
 import static io.distsync.testsupport.prerequisite.Prerequisite.TURNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Jobs.class
 })
 @SlowTest
-@Lacks({ADMIN, TURNS, SHARED_CACHE_LEVEL, DEFAULT_PAYLOAD_LIMIT})
+@Lacks({ADMIN, TURNS, SHARED_FEED, SHARED_CACHE_LEVEL, DEFAULT_PAYLOAD_LIMIT})
 class ScriptedConformanceTest extends SyncTestKit {
 
     @Override

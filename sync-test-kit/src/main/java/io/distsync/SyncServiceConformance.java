@@ -187,6 +187,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Agreement of views")
+    class Views extends ViewConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Previous values")
     class PreviousValues extends PreviousValueConformance {
         @Override

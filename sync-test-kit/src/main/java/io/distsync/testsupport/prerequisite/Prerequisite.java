@@ -40,6 +40,9 @@ public enum Prerequisite {
     /** The backend predicts the versions of a commit. */
     PREDICTED_VERSIONS,
 
+    /** The subscriptions of a node to a topic share one {@code Follower}, which calls their listeners without a wrapper. */
+    SHARED_FEED,
+
     /** The backend has a shared cache level. */
     SHARED_CACHE_LEVEL,
 

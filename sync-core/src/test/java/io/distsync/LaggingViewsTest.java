@@ -1,0 +1,97 @@
+package io.distsync;
+
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.version.Limits;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Runs the cases for views on a shared feed that can lag, which local mode lacks. */
+class LaggingViewsTest extends ViewConformance {
+
+    private final Nodes nodes = new Nodes(new RemoteFixture());
+
+    @Override
+    Nodes nodes() {
+        return nodes;
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+    }
+
+    @Test
+    @DisplayName("F58: a sum of differences stays right if the map reloads beside writes")
+    void sumOfDifferencesSurvivesAReloadBesideWrites() {
+        SyncService node = nodes.open();
+        RemoteBackend backend = (RemoteBackend) node.backend().unwrap();
+        Topic<Integer> topic = Topic.of(nodes.newName(), Integer.class).withRetention(Retention.changes(256));
+        SyncMap<Integer> writer = nodes.open().map(topic);
+        IntStream.range(0, Limits.MAX_PAGE).forEach(i -> writer.put("page1/" + i, 0));
+        backend.write(topic, List.of("page2/changed", "page2/removed", "page2/vanished"), "100");
+        AtomicInteger sum = new AtomicInteger();
+        Queue<String> inferred = new ConcurrentLinkedQueue<>();
+        node.map(topic).replica().onChange(MapListener.withPrevious((change, previous) -> {
+            if (change.removalInferred()) {
+                inferred.add(change.key());
+            }
+            int now = change.versioned().present() ? change.versioned().value() : 0;
+            sum.addAndGet(now - (previous == null ? 0 : previous));
+        }));
+        eventually().untilAsserted(() -> assertThat(sum).hasValue(300));
+
+        backend.betweenPages(() -> writer.commit(commit -> commit.put("page2/changed", 1)
+                .put("page2/new", 2)
+                .delete("page2/removed")
+                .delete("page2/brief")));
+        backend.miss(() -> {
+            backend.write(topic, List.of("page2/changed", "page2/removed", "page2/new", "page2/brief"), "50");
+            writer.remove("page2/vanished");
+            IntStream.range(0, 1_000).forEach(i -> writer.put("page1/0", 0));
+        });
+
+        eventually().untilAsserted(() -> assertThat(sum).hasValue(3));
+        assertThat(inferred).containsExactly("page2/vanished");
+    }
+
+    private static final class RemoteFixture implements ServiceFixture {
+        private final LocalSyncBackend store = LocalSyncBackend.create();
+
+        @Override
+        public SyncBackend connect() {
+            return new RemoteBackend(store);
+        }
+
+        @Override
+        public Map<Capability, String> missing() {
+            return Map.of(Capability.STORE_TIME, "no case needs it", Capability.CONNECTION, "no case needs it");
+        }
+
+        @Override
+        public void holdFeeds(SyncBackend node) {
+            ((RemoteBackend) node).holdFeed();
+        }
+
+        @Override
+        public void releaseFeeds(SyncBackend node) {
+            ((RemoteBackend) node).releaseFeed();
+        }
+
+        @Override
+        public void close() {
+            store.close();
+        }
+    }
+}
