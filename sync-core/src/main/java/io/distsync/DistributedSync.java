@@ -96,8 +96,8 @@ public interface DistributedSync<T> extends AutoCloseable {
 
     /**
      * Returns a publisher of the current state, if any, and of every later change. The stream completes when the handle
-     * is closed. It fails with {@link io.distsync.error.SkippedChangesException} if the subscriber overflows the buffer
-     * or the view is reset. It fails with {@link io.distsync.error.UndecodableStateException} if a change cannot be
+     * is closed. It fails with {@link io.distsync.error.SkippedChangesException} if neither the buffer nor the log
+     * has the subscriber's next change. It fails with {@link io.distsync.error.UndecodableStateException} if a change cannot be
      * decoded.
      */
     Flow.Publisher<Versioned<T>> publisher();

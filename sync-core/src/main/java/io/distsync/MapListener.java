@@ -76,7 +76,7 @@ public interface MapListener<V> {
         /**
          * Receives a change. An exception does not skip the other changes of the commit.
          *
-         * @param previous the value at the version {@link MapChange#previous()}, which after a reset is the last one that the listener has
+         * @param previous the value at the version {@link MapChange#previous()}, which is the last one that the listener has
          *     received. It is {@code null} if that version is absent, as for each of the first entries. With any other version, {@code null}
          *     means that the value is unknown: it could not be decoded, or the change replaced it before a load had read it.
          */

@@ -78,8 +78,8 @@ abstract class PreviousValueConformance {
     }
 
     @Test
-    @DisplayName("F40: an undecodable value is unknown, and no older value stands in for it")
-    void undecodableValueIsUnknown() {
+    @DisplayName("F40: after an undecodable value, the previous value is the last one that the listener has received")
+    void lastGoodValueIsThePreviousOne() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         map.replica().onChange(MapListener.withPrevious(this::note));
 
@@ -87,7 +87,7 @@ abstract class PreviousValueConformance {
         nodes().storeBytes(map.topic(), "a", new byte[] {'?'});
         nodes().rival(map.topic(), "a", Counter.of(2));
 
-        assertReceived("a none>1", "a unknown>2");
+        assertReceived("a none>1", "a 1>2");
     }
 
     record Basket(List<String> items) {}

@@ -5,13 +5,22 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_FEED;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.backend.Change;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Subscription;
+import io.distsync.internal.backend.feed.FeedObserver;
+import io.distsync.internal.backend.feed.MergingListener;
 import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,6 +51,7 @@ abstract class ViewConformance {
     @DisplayName("F53: the handles and the replica of a node never show half of a commit")
     @Needs(SHARED_FEED)
     void viewsNeverShowHalfOfACommit() {
+        assumeSharedFeed();
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         SyncMap<Counter> writer = nodes().open().map(map.topic());
         List<LongSupplier> views = openViews(map);
@@ -70,6 +80,7 @@ abstract class ViewConformance {
     @Needs(SHARED_FEED)
     @Representative
     void listenerFindsEachChangeInTheHandles() throws InterruptedException {
+        assumeSharedFeed();
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         SyncMap<Counter> writer = nodes().open().map(map.topic());
         List<LongSupplier> views = openViews(map);
@@ -84,6 +95,41 @@ abstract class ViewConformance {
             assertThat(oldest.poll(BOUND.toSeconds(), TimeUnit.SECONDS))
                     .as("oldest value in a view")
                     .isEqualTo(value);
+        }
+    }
+
+    /** A shared feed reports the phase of a subscription before its snapshot. */
+    private void assumeSharedFeed() {
+        CompletableFuture<Boolean> signals = new CompletableFuture<>();
+        Subscription probe = nodes().open()
+                .backend()
+                .follow(nodes().newName(), Version.ABSENT, Scope.entries(), new MergingListener() {
+                    @Override
+                    public FeedObserver observer() {
+                        return position -> {};
+                    }
+
+                    @Override
+                    public void onPhase(Phase phase) {
+                        signals.complete(true);
+                    }
+
+                    @Override
+                    public void onSnapshot(Page page) {
+                        signals.complete(false);
+                    }
+
+                    @Override
+                    public void onChanges(List<Change> changes) {}
+
+                    @Override
+                    public void onReset(Version from, Version to) {}
+
+                    @Override
+                    public void onState(FeedState state) {}
+                });
+        try (probe) {
+            assumeTrue(Nodes.join(signals), "the backend hides the signals of its feed");
         }
     }
 

@@ -144,6 +144,20 @@ class MapExamplesTest {
     }
 
     @Test
+    void onChangeDeliversTheEntriesAndThenTheChangesUntilItIsClosed() {
+        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
+        orders.put("earlier", "ordered");
+
+        Subscription all = orders.onChange(changes -> changes.forEach(change -> show(change.key())));
+
+        cluster.node().map(orders.topic()).put("later", "ordered");
+        eventually().until(() -> shown.contains("later"));
+        all.close();
+        assertThat(shown).containsExactly("earlier", "later");
+        assertThat(service.status().followedTopics()).isZero();
+    }
+
+    @Test
     void followingFromTheHeadSkipsEarlierChanges() {
         SyncMap<String> orders = service.map(Topic.of("orders", String.class));
         orders.put("earlier", "ordered");

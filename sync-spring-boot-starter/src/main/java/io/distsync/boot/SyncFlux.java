@@ -49,7 +49,7 @@ public final class SyncFlux {
      * SyncMap#replica replica}.
      *
      * <p>The stream completes when the map is closed. It fails with {@link io.distsync.error.SkippedChangesException} if the
-     * subscriber falls behind the node's buffer or the view is reset, with {@link io.distsync.error.UndecodableStateException} if a
+     * subscriber needs a commit that neither the node's buffer nor the log has, with {@link io.distsync.error.UndecodableStateException} if a
      * value cannot be decoded, and with {@link io.distsync.error.RejectedException} if the map is too large for the heap. A new
      * subscription starts with the current entries again.
      *

@@ -66,6 +66,7 @@ public enum LogEvent implements DocumentedLogEvent {
             "sync.type.ambiguous_property",
             Level.WARN,
             "a stored value lacks a property that is either new or was omitted by the mapper's default inclusion"),
+    LISTENER_BLOCKED("sync.listener.blocked", Level.WARN, "a call of a listener has not returned for 30 seconds"),
     LISTENER_MISSED_CHANGES(
             "sync.listener.missed_changes",
             Level.WARN,

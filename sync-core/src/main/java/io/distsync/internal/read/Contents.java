@@ -27,12 +27,9 @@ record Contents<T>(Cell<T> state, Tree<Cell<T>> entries, Tree<Failure> undecodab
     /** A version of an entry that cannot be decoded. */
     record Failure(String key, Version version, Throwable error) implements Tree.Keyed {}
 
-    static <T> Contents<T> of(Cell<T> state) {
+    /** Returns contents without entries, whose state is the given absent cell. */
+    static <T> Contents<T> empty(Cell<T> state) {
         return new Contents<>(state, Tree.empty(), Tree.empty(), 0);
-    }
-
-    static <T> Contents<T> empty(TopicFormat<T> format, Range range) {
-        return of(Cell.absent(format, range.stateKey(), Version.ABSENT));
     }
 
     /** Returns an entry, or {@code null} if it is absent. */
@@ -48,6 +45,10 @@ record Contents<T>(Cell<T> state, Tree<Cell<T>> entries, Tree<Failure> undecodab
             cells.add(0, state);
         }
         return cells;
+    }
+
+    List<String> undecodableKeys() {
+        return undecodable.list("").stream().map(Failure::key).toList();
     }
 
     List<Throwable> errors(Range range) {

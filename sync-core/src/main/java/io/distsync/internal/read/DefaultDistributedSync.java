@@ -16,16 +16,21 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** A handle on the state of a {@link SharedView}. */
 final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
         implements DistributedSync<T>, FirstLoad.Holder {
+
+    private static final Logger log = SharedView.log;
 
     private final String key;
     private final EntryWrites<T> writes;
@@ -108,15 +113,16 @@ final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
     public boolean changed(Duration timeout) throws InterruptedException {
         TimeSource time = view.context.time();
         long end = time.nanos() + timeout.toNanos();
-        while (!isClosed()) {
+        for (CountDownLatch event = view.nextEvent(); !isClosed(); event = view.nextEvent()) {
             Version seen = Objects.requireNonNull(reported.get());
-            view.signal().await(() -> !view.state().version().equals(seen) || isClosed(), end - time.nanos(), time);
             Version now = view.state().version();
-            if (now.equals(seen)) {
-                return false;
-            }
-            if (reported.compareAndSet(seen, now)) {
+            long remainingNanos = end - time.nanos();
+            if (!now.equals(seen) && reported.compareAndSet(seen, now)) {
                 return true;
+            } else if (remainingNanos <= 0) {
+                break;
+            } else if (now.equals(seen)) {
+                var unused = event.await(remainingNanos, TimeUnit.NANOSECONDS);
             }
         }
         return false;
@@ -149,7 +155,7 @@ final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
                     .thenRun(() -> {
                         if (!view.hasEnded() && !hasState.getAsBoolean()) {
                             LogEvent.STATE_LISTENER_ON_MAP
-                                    .on(SharedView.log)
+                                    .on(log)
                                     .log(
                                             "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
                                                     + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",

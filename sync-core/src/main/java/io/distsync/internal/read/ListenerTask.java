@@ -5,11 +5,14 @@ import io.distsync.SyncListenerCallbacks;
 import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
+import io.distsync.internal.context.CallWatch;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,13 +25,14 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
     private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
 
-    final Cursor<T> cursor;
+    final ViewCursor<T> cursor;
 
     private final String topic;
     private final String name;
     private final FirstLoad load;
     private final SyncMetrics metrics;
     private final SyncTracing tracing;
+    private final CallWatch watch;
 
     // Written only by step(). status() may read outdated values, which is harmless.
     private long delivered;
@@ -38,12 +42,13 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
 
     ListenerTask(String name, View<T> view, Range range, Pace pace, Keep keep) {
         super(view.context);
-        this.cursor = new Cursor<>(view, range, pace, keep, this::wake);
+        this.cursor = new ViewCursor<>(view, range, pace, keep, this::wake);
         this.topic = view.format.givenName();
         this.name = name;
         this.load = view.firstLoad;
         this.metrics = view.context.metrics();
         this.tracing = view.context.tracing();
+        this.watch = new CallWatch(view.format, view.context, this::reportBlocked);
     }
 
     void start() {
@@ -96,6 +101,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         if (isClosed()) {
             return;
         }
+        watch.enter();
         try {
             tracing.deliver(topic, name, headers, call);
             delivered++;
@@ -108,7 +114,27 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
                     .setCause(e)
                     .log("Topic '{}': listener {} failed; delivery continues with the next change", topic, name);
             report(e);
+        } finally {
+            watch.exit();
         }
+    }
+
+    @Override
+    public final Optional<ListenerActivity.Blocked> blocked() {
+        return watch.isBlocked()
+                ? Optional.of(new ListenerActivity.Blocked(topic, name, cursor.lag()))
+                : Optional.empty();
+    }
+
+    private void reportBlocked() {
+        LogEvent.LISTENER_BLOCKED
+                .on(log)
+                .log(
+                        "Topic '{}': listener {} has not returned for {}, and is {} commits behind. Take a thread dump to find its call",
+                        topic,
+                        name,
+                        Text.of(CallWatch.LIMIT),
+                        cursor.lag());
     }
 
     final void reportFailures(Step.Commit<T> commit) {

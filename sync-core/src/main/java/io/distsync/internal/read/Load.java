@@ -27,7 +27,7 @@ final class Load<T> {
      * The load is complete when it has met the head of every page. After a rewind, the last head need not be the newest.
      */
 
-    private final Decoder<T> decoder;
+    private final CellDecoder<T> decoder;
     private final Contents<T> earlier;
     private final Version head;
     private final List<Step.Paged<T>> pages = new ArrayList<>();
@@ -47,12 +47,13 @@ final class Load<T> {
     private long charge;
 
     /** @param earlier the contents that this load replaces */
-    Load(Decoder<T> decoder, Contents<T> earlier, Version head) {
+    Load(CellDecoder<T> decoder, Contents<T> earlier, Version head) {
         this.decoder = decoder;
         this.earlier = earlier;
         this.head = head;
         this.position = head;
-        this.atHead = Contents.empty(decoder.format(), decoder.range());
+        this.atHead =
+                Contents.empty(Cell.absent(decoder.format(), earlier.state().key(), Version.ABSENT));
         this.afterHead = atHead;
     }
 
@@ -76,7 +77,7 @@ final class Load<T> {
             charge += cell.charge();
         } catch (UndecodableStateException e) {
             if (isAtHead) { // A newer version also arrives as a change.
-                Contents.Failure failure = Decoder.failure(entry.key(), entry.version(), e);
+                Contents.Failure failure = CellDecoder.failure(entry.key(), entry.version(), e);
                 atHead = atHead.with(failure);
                 onFailure.accept(failure);
             }
@@ -122,8 +123,7 @@ final class Load<T> {
      * @param afterPublishing runs an action once the view shows the result
      */
     Contents<T> complete(Executor afterPublishing) {
-        List<String> unknownKeys = new ArrayList<>();
-        atHead.undecodable().list("").forEach(failure -> unknownKeys.add(failure.key()));
+        List<String> unknownKeys = new ArrayList<>(atHead.undecodableKeys());
         existedAtHead.keySet().stream().filter(existedAtHead::get).forEach(unknownKeys::add);
         Contents<T> base = base().keeping(earlier, unknownKeys);
         Contents<T> result = advance(base, position);

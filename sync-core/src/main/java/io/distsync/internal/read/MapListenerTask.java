@@ -95,20 +95,17 @@ final class MapListenerTask<V> extends ListenerTask<V> {
         recordReset(gap.from(), gap.to(), gap.cause());
         boolean isLate = gap.cause() == ResetCause.LATE_START;
         if (calls != null && calls.skipsContents()) {
-            reportMissedChanges(
-                    gap.from(),
-                    gap.to(),
-                    gap.cause().description(),
-                    isLate
-                            ? "It asks for later changes only, and receives none of these"
-                            : "It receives those whose entries are still stored");
+            String advice = isLate
+                    ? "It asks for later changes only, and receives none of these"
+                    : "It receives those whose entries are still stored";
+            reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
         } else if (isLate) {
             reportMissedChanges(gap.from(), gap.to(), gap.cause());
         } else if (gap.cause() == ResetCause.OVERFLOW) {
             overflow = gap;
         }
-        takesResets &= !MapListenerForm.endsInDefault(
-                MapListenerForm.Callback.RESET, () -> deliverSignal(() -> listener.onReset(gap.from(), gap.to())));
+        SyncTracing.Call call = () -> listener.onReset(gap.from(), gap.to());
+        takesResets &= !MapListenerForm.ON_RESET.isReachedBy(() -> deliverSignal(call));
         if (!cursor.view.hasSnapshots()) {
             reportOnce(gap, "Implement onReset to handle such a gap");
         } else if (!takesResets && !cursor.knowsAllEntries() && gapWithUnknownEntries == null) {
@@ -143,12 +140,10 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     /** Returns false if the listener turns out to be a wrapper around one that takes only changes. */
     private boolean deliverSnapshot(Step.Jump<V> jump) {
         AtomicBoolean returned = new AtomicBoolean();
-        boolean isIgnored = MapListenerForm.endsInDefault(
-                MapListenerForm.Callback.SNAPSHOT,
-                () -> deliver(Map.of(), () -> {
-                    listener.onSnapshot(inKeyOrder(jump), jump.position());
-                    returned.set(true);
-                }));
+        boolean isIgnored = MapListenerForm.ON_SNAPSHOT.isReachedBy(() -> deliver(Map.of(), () -> {
+            listener.onSnapshot(inKeyOrder(jump), jump.position());
+            returned.set(true);
+        }));
         if (returned.get() && !isIgnored) {
             cursor.keepNothing();
         } else {

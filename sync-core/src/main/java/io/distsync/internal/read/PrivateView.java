@@ -8,7 +8,6 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.value.PayloadDemand;
 import io.distsync.version.Version;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +25,12 @@ final class PrivateView<T> extends View<T> {
 
     private @Nullable SkippedChangesException skipped;
     private boolean wasCurrent;
-    private volatile boolean listenerMissedRemovals;
+    private boolean listenerMissedRemovals;
 
     PrivateView(ViewGroup group, TopicFormat<T> format, Scope scope, PayloadDemand demand, ServiceContext context) {
         super(
                 group,
-                new Decoder<>(format, scope instanceof Scope.Keys keys ? new Range("", keys.keys()) : Range.ALL),
+                new CellDecoder<>(format, scope instanceof Scope.Keys keys ? new Range("", keys.keys()) : Range.ALL),
                 scope,
                 context);
         this.demand = demand;
@@ -107,20 +106,17 @@ final class PrivateView<T> extends View<T> {
 
     /** Makes the view stale for good, because no callback could name the entries that were removed in a gap. */
     void onMissedRemovals() {
-        listenerMissedRemovals = true;
+        synchronized (group) {
+            listenerMissedRemovals = true;
+            show(null);
+        }
     }
 
-    /**
-     * Returns the status, unless a recipe has opened this view within the timeout and it has not been current yet. Each waiter for a lock
-     * opens one, so the status of a healthy node would otherwise change all the time.
-     */
-    Optional<ViewReport> report() {
-        synchronized (group) {
-            show(null);
-            boolean isStarting = !wasCurrent && context.time().nanos() - startDeadlineNanos < 0;
-            return isStarting && TopicOwner.of(format.topic().name()).isPresent()
-                    ? Optional.empty()
-                    : Optional.of(status.report(position()));
-        }
+    /** Each waiter for a lock opens a view, so the status of a healthy node ignores that of a recipe while it starts. */
+    @Override
+    @Nullable
+    Version reportedPosition() {
+        boolean isStarting = !wasCurrent && context.time().nanos() - startDeadlineNanos < 0;
+        return isStarting && TopicOwner.of(format.topic().name()).isPresent() ? null : position();
     }
 }

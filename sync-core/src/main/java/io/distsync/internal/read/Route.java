@@ -233,7 +233,7 @@ abstract class Route<T> implements View.Starter<T> {
     private boolean fetchFromLog(LogReplay running) {
         List<Change> commit = running.poll();
         if (commit != null) {
-            Decoder<T> decoder = new Decoder<>(view.format, range);
+            CellDecoder<T> decoder = new CellDecoder<>(view.format, range);
             if (pace.isForState()) {
                 commit.forEach(change -> pending.add(decoder.decode(change)));
             } else {

@@ -13,7 +13,8 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.deployment.Rewinds;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
-import java.util.Objects;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,8 @@ final class SharedView<T> extends View<T> {
     @SuppressWarnings("UnusedVariable") // only prevents garbage collection
     private final Object keptReachable;
 
-    /** Created by the first waiter, because most views never have one. */
-    private volatile @Nullable ChangeSignal signal;
-
+    private @Nullable CountDownLatch nextEvent;
+    private @Nullable Cell<T> awaitedState;
     private @Nullable Change lastStateChange;
     private @Nullable Entry loadedState;
     private @Nullable Version firstVersion;
@@ -59,7 +59,7 @@ final class SharedView<T> extends View<T> {
      */
     SharedView(
             ViewGroup group,
-            Decoder<T> decoder,
+            CellDecoder<T> decoder,
             ServiceContext context,
             BooleanSupplier isCovered,
             Object keptReachable) {
@@ -145,7 +145,7 @@ final class SharedView<T> extends View<T> {
 
     @Override
     void onStateChange(Change change) {
-        lastStateChange = range.isAll() ? change : null;
+        lastStateChange = change;
         loadedState = null;
     }
 
@@ -217,13 +217,24 @@ final class SharedView<T> extends View<T> {
             group.addLagging(lags ? 1 : -1);
         }
         super.announce();
-        signalAll();
+        if (nextEvent != null && state() != awaitedState) {
+            signalEvent();
+        }
     }
 
     // --- handles ----------------------------------------------------------------------------------------------------
 
     Cell<T> state() {
         return display.frame().state();
+    }
+
+    /** Returns the headers of a version of the state, if it is the newest one and has arrived as a change. */
+    Map<String, String> headersOf(Version version) {
+        synchronized (group) {
+            return lastStateChange != null && lastStateChange.version().equals(version)
+                    ? lastStateChange.headers()
+                    : Map.of();
+        }
     }
 
     /** Returns whether the published contents include a position. */
@@ -239,19 +250,28 @@ final class SharedView<T> extends View<T> {
         }
     }
 
-    /** Returns the signal for each change of the state. */
-    ChangeSignal signal() {
+    @Override
+    Version reportedPosition() {
+        return display.frame().position();
+    }
+
+    /** Returns a latch that opens when the state changes or a handle closes. */
+    CountDownLatch nextEvent() {
         synchronized (group) {
-            ChangeSignal created = Objects.requireNonNullElseGet(signal, ChangeSignal::new);
-            signal = created;
-            return created;
+            if (nextEvent == null) {
+                nextEvent = new CountDownLatch(1);
+                awaitedState = state();
+            }
+            return nextEvent;
         }
     }
 
-    void signalAll() {
-        ChangeSignal existing = signal;
-        if (existing != null) {
-            existing.signalAll();
+    /** The caller holds the lock. */
+    void signalEvent() {
+        if (nextEvent != null) {
+            nextEvent.countDown();
+            nextEvent = null;
+            awaitedState = null;
         }
     }
 }

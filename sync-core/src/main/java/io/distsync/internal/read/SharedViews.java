@@ -42,8 +42,8 @@ final class SharedViews<T> implements LocalView {
     SharedView<T> acquire(Range range, Object keptReachable) {
         SharedView<T> view = range.isPrefix() ? widest(range) : ofEntries.get(range.stateKey());
         if (view == null) {
-            Decoder<T> decoder =
-                    range.isPrefix() ? new Decoder<>(format, range, this::find) : new Decoder<>(format, range);
+            CellDecoder<T> decoder =
+                    range.isPrefix() ? new CellDecoder<>(format, range, this::find) : new CellDecoder<>(format, range);
             view = new SharedView<>(group, decoder, context, () -> isCovered(range), keptReachable);
             group.add(view, range);
             if (range.isPrefix()) {
@@ -109,10 +109,6 @@ final class SharedViews<T> implements LocalView {
 
     boolean isEmpty() {
         return ofPrefixes.isEmpty() && ofEntries.isEmpty();
-    }
-
-    Stream<SharedView<T>> all() {
-        return Stream.concat(ofPrefixes.stream(), ofEntries.values().stream());
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Delivers a state or an entry to the listener of a handle. A reset is the only way in which it receives the same version twice. */
 final class StateListenerTask<T> extends ListenerTask<T> {
 
+    private final SharedView<T> view;
     private final SyncListenerCallbacks<T> callbacks;
     private Version lastDelivered = Version.ABSENT;
     private Step.@Nullable Gap<T> gap;
@@ -20,6 +21,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
                 view.stateRange,
                 delivery == Delivery.EVERY ? Pace.STATES : Pace.LATEST_STATE,
                 Keep.NOTHING);
+        this.view = view;
         this.callbacks = callbacks;
     }
 
@@ -51,7 +53,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
         if (missed != null && cursor.pace == Pace.STATES) {
             reset(state, missed.cause() == ResetCause.OVERFLOW ? state.version() : jump.position(), missed.cause());
         } else if (isDone() ? !state.version().equals(lastDelivered) : state.present()) {
-            deliverState(state, Map.of());
+            deliverState(state, cursor.pace == Pace.STATES ? Map.of() : view.headersOf(state.version()));
         }
         markLoaded();
     }

@@ -19,7 +19,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     private final ViewHandle<T, SharedView<T>> handle;
     private final Flow.Subscriber<? super Versioned<T>> subscriber;
-    private final Cursor<T> cursor;
+    private final ViewCursor<T> cursor;
     private final AtomicLong demand = new AtomicLong();
     private volatile boolean cancelled;
 
@@ -35,7 +35,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         super(handle.view.context);
         this.handle = handle;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
-        this.cursor = new Cursor<>(handle.view, handle.view.stateRange, Pace.STATES, Keep.NOTHING, this::wake);
+        this.cursor = new ViewCursor<>(handle.view, handle.view.stateRange, Pace.STATES, Keep.NOTHING, this::wake);
     }
 
     void start() {

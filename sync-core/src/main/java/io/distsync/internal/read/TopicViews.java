@@ -9,6 +9,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
@@ -16,13 +17,12 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.value.PayloadDemand;
 import io.distsync.version.Version;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ public final class TopicViews<T> {
     private final ServiceContext context;
     private final EntryWrites<T> writes;
     private final Owner owner;
-    private final LazySet<ViewHandle<T, ?>> openHandles = new LazySet<>();
+    private final Set<ViewHandle<T, ?>> openHandles = ConcurrentHashMap.newKeySet(0);
     private final ViewGroup viewGroup;
     private final SharedViews<T> shared;
 
@@ -106,6 +106,7 @@ public final class TopicViews<T> {
 
     private DefaultDistributedSync<T> openSync(String key, @Nullable Set<AutoCloseable> group) {
         SharedView<T> view = acquire(key.isEmpty() ? Range.ALL : Range.ofKey(key));
+        ListenerActivity.addLoad(format, context, view.firstLoad);
         return track(new DefaultDistributedSync<>(view, writes, closed -> release(closed, view, group)), group);
     }
 
@@ -126,6 +127,7 @@ public final class TopicViews<T> {
 
     private DefaultMapReplica<T> openReplica(Set<AutoCloseable> group) {
         DefaultMapReplica<T> handle = openRange(Range.ALL, group);
+        ListenerActivity.addLoad(format, context, handle.firstLoad());
         synchronized (viewGroup) {
             handle.view.display.enableIndex();
         }
@@ -161,7 +163,7 @@ public final class TopicViews<T> {
                 openPrivate(scope, listener instanceof PayloadDemand own ? own : () -> false, group);
         boolean needsEarlierEntries = takesAllAsChanges && !after.isAbsent() && !form.takesResets();
         try {
-            Cursor<T> cursor = listen(handle, listener, after);
+            ViewCursor<T> cursor = listen(handle, listener, after);
             if (needsEarlierEntries && !form.takesErrors()) {
                 handle.view.resumeOrThrow(after);
             } else {
@@ -177,7 +179,7 @@ public final class TopicViews<T> {
         return handle;
     }
 
-    private Cursor<T> listen(ViewHandle<T, ?> handle, MapListener<T> listener, Version after) {
+    private ViewCursor<T> listen(ViewHandle<T, ?> handle, MapListener<T> listener, Version after) {
         MapListenerTask<T> task = new MapListenerTask<>(handle.view, listener);
         if (!after.isAbsent()) {
             task.resumeAt(after);
@@ -185,12 +187,14 @@ public final class TopicViews<T> {
         var unused = handle.listen(task);
         if (listener instanceof FirstLoad.NonBlockingListener own) {
             own.registered(handle.firstLoad(), task);
+        } else if (after.isAbsent() && handle.view.hasSnapshots()) {
+            ListenerActivity.addLoad(format, context, handle.firstLoad());
         }
         return task.cursor;
     }
 
     /** Holds the whole view until it stands at the position of a resumed listener, and so shows which entries that listener has. */
-    private void loadEarlierEntries(Cursor<T> cursor, Set<AutoCloseable> group) {
+    private void loadEarlierEntries(ViewCursor<T> cursor, Set<AutoCloseable> group) {
         DefaultMapReplica<T> handle = openRange(Range.ALL, group);
         View<T> whole = handle.view;
         View<T> own = cursor.view;
@@ -271,12 +275,13 @@ public final class TopicViews<T> {
 
     private void release(Subscription handle, SharedView<T> view, @Nullable Set<AutoCloseable> group) {
         untrack(handle, group);
-        view.signalAll();
+
         release(view);
     }
 
     private void release(SharedView<T> view) {
         synchronized (viewGroup) {
+            view.signalEvent();
             if (!shared.release(view)) {
                 return;
             }
@@ -295,40 +300,37 @@ public final class TopicViews<T> {
      * @param head the newest version that the topic's writes have seen
      */
     public SyncStatus.TopicStatus status(Version head, int pendingUpdates) {
-        List<ViewReport> reports = new ArrayList<>();
+        List<ViewHandle<T, ?>> handles = List.copyOf(openHandles);
+        List<SyncStatus.ListenerStatus> listeners =
+                handles.stream().flatMap(ViewHandle::listeners).toList();
         synchronized (viewGroup) {
-            shared.all()
-                    .forEach(view ->
-                            reports.add(view.status.report(view.display.frame().position())));
-        }
-        List<SyncStatus.ListenerStatus> listeners = new ArrayList<>();
-        for (ViewHandle<T, ?> handle : openHandles.list()) {
-            handle.listeners().forEach(listeners::add);
-            if (handle.view instanceof PrivateView<?> own) {
-                own.report().ifPresent(reports::add);
+            ViewStatus worst = null;
+            Version position = null;
+            for (ViewHandle<T, ?> handle : handles) {
+                Version reached = handle.view.reportedPosition();
+                if (reached != null) {
+                    ViewStatus own = handle.view.status;
+                    worst = worst == null || ViewStatus.WORST_FIRST.compare(own, worst) < 0 ? own : worst;
+                    position = position == null || reached.isNewerThan(position) ? reached : position;
+                }
             }
+            SharedView<T> view = shared.whole();
+            return new SyncStatus.TopicStatus(
+                    format.givenName(),
+                    format.topic().type().getTypeName(),
+                    position != null && position.isNewerThan(head) ? position : head,
+                    view == null ? null : view.state().forStatus(),
+                    worst == null ? null : worst.get(),
+                    position,
+                    worst == null ? null : worst.currentAsOf(),
+                    pendingUpdates,
+                    listeners);
         }
-        ViewReport worst = reports.stream().min(ViewReport.WORST_FIRST).orElse(null);
-        Version position = reports.stream()
-                .map(ViewReport::position)
-                .max(Comparator.naturalOrder())
-                .orElse(null);
-        SharedView<T> view = shared.whole();
-        return new SyncStatus.TopicStatus(
-                format.givenName(),
-                format.topic().type().getTypeName(),
-                position != null && position.isNewerThan(head) ? position : head,
-                view == null ? null : view.state().forStatus(),
-                worst == null ? null : worst.feed(),
-                position,
-                worst == null ? null : worst.currentAsOf(),
-                pendingUpdates,
-                listeners);
     }
 
     /** Closes all handles and subscriptions. */
     public void close() {
-        closeAll(openHandles.list());
+        closeAll(openHandles);
     }
 
     /** Closes each handle and logs any failure. */

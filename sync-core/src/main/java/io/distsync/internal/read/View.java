@@ -56,8 +56,9 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     final Scope scope;
     final FirstLoad firstLoad;
     final ViewStatus status;
+    final Contents<T> empty;
 
-    private final Decoder<T> decoder;
+    private final CellDecoder<T> decoder;
     private final ViewSize size;
     private final List<Starter<T>> starters = new ArrayList<>();
     private final List<Runnable> afterPublishing = new ArrayList<>();
@@ -80,7 +81,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     /** Stays {@code null} if the backend hides the signals of the feed. */
     private volatile @Nullable Phase phase;
 
-    View(ViewGroup group, Decoder<T> decoder, Scope scope, ServiceContext context) {
+    View(ViewGroup group, CellDecoder<T> decoder, Scope scope, ServiceContext context) {
         this.group = group;
         this.decoder = decoder;
         this.format = decoder.format();
@@ -90,8 +91,12 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         this.firstLoad = new FirstLoad(context, "topic", format.givenName());
         this.status = new ViewStatus(context);
         this.size = new ViewSize(context);
-        this.contents = Contents.empty(format, range);
+        this.empty = Contents.empty(Cell.absent(format, range.stateKey(), Version.ABSENT));
+        this.contents = empty;
     }
+
+    /** Returns the position for the status of the topic, or {@code null} if that status ignores this view. */
+    abstract @Nullable Version reportedPosition();
 
     /** Returns whether the view counts against the limit of the node. */
     boolean isCharged() {
@@ -259,7 +264,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         startDue(changes.get(0));
         Step.Commit<T> commit = changes.size() == 1
                 ? decode(changes.get(0))
-                : Decoder.join(changes.stream().map(this::decode).toList());
+                : CellDecoder.join(changes.stream().map(this::decode).toList());
         position = commit.end();
         if (load != null) {
             load.add(changes, commit);
@@ -437,11 +442,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
 
     /** A private view has no earlier values for its undecodable entries, so its consumer keeps its own. */
     private Step.Snapshot<T> snapshot() {
-        List<String> unknownKeys = isShared()
-                ? List.of()
-                : contents.undecodable().list("").stream()
-                        .map(Contents.Failure::key)
-                        .toList();
+        List<String> unknownKeys = isShared() ? List.of() : contents.undecodableKeys();
         return new Step.Snapshot<>(contents, position, unknownKeys, null, position);
     }
 

@@ -104,26 +104,26 @@ final class ViewGroup implements FeedObserver {
     /** Applies and publishes an event of the feed, after the deferred ones. */
     void run(Member member, Runnable action) {
         hold(member, action);
-        flush();
+        flush(position);
     }
 
     @Override
     public void onPosition(Version reached) {
         if (needsSignals) {
             synchronized (this) {
-                position = reached;
-                flush();
+                flush(reached);
             }
         }
     }
 
-    private void flush() {
+    private void flush(Version reached) {
         Set<Member> changed = held.isEmpty() ? Set.of() : new LinkedHashSet<>();
         for (Event event : held) {
             changed.add(event.member());
             Dispatcher.guard(event.action());
         }
         held.clear();
+        position = reached;
         publish(changed);
     }
 

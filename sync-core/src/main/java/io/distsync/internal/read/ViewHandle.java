@@ -6,6 +6,8 @@ import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.FirstLoad;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ class ViewHandle<T, V extends View<T>> implements Subscription {
     final V view;
 
     private final Consumer<Subscription> onClose;
-    private final LazySet<SerialTask> tasks = new LazySet<>();
+    private final Set<SerialTask> tasks = ConcurrentHashMap.newKeySet(0);
     private volatile @Nullable Instant closedAt;
 
     ViewHandle(V view, Consumer<Subscription> onClose) {
@@ -51,7 +53,7 @@ class ViewHandle<T, V extends View<T>> implements Subscription {
     }
 
     final Stream<SyncStatus.ListenerStatus> listeners() {
-        return tasks.list().stream()
+        return tasks.stream()
                 .flatMap(task ->
                         task instanceof ListenerTask<?> listener ? Stream.of(listener.status()) : Stream.empty());
     }
@@ -79,7 +81,7 @@ class ViewHandle<T, V extends View<T>> implements Subscription {
             }
             closedAt = view.context.time().instant();
         }
-        for (SerialTask task : tasks.list()) {
+        for (SerialTask task : tasks) {
             remove(task);
             task.onHandleClosed();
         }

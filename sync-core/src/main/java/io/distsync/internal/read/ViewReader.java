@@ -63,7 +63,7 @@ public final class ViewReader<T> {
     private volatile BooleanSupplier step = () -> false;
     private Pace pace = Pace.BUFFERED_COMMITS;
     private boolean ownsHandle;
-    private @Nullable Cursor<T> cursor;
+    private @Nullable ViewCursor<T> cursor;
 
     /** The position of the entries, or {@code null} until the cursor has provided them. */
     private @Nullable Version start;
@@ -177,7 +177,7 @@ public final class ViewReader<T> {
         if (cursor == null || start != null) {
             closeCursor();
             start = null;
-            cursor = new Cursor<>(view, range, pace, Keep.VALUES, task::wake);
+            cursor = new ViewCursor<>(view, range, pace, Keep.VALUES, task::wake);
             cursor.open();
         }
         for (Step<T> next = cursor.poll(); next != null; next = cursor.poll()) {
@@ -273,7 +273,7 @@ public final class ViewReader<T> {
         /** Returns the next commit, or {@code null} if the replay has ended or waits for the store. */
         public @Nullable Batch<T> poll() {
             List<Change> commit = log.poll();
-            return commit == null ? null : batch(new Decoder<>(view.format, range).decode(commit));
+            return commit == null ? null : batch(new CellDecoder<>(view.format, range).decode(commit));
         }
 
         /** Returns whether the replay has reached its end. */
@@ -303,7 +303,7 @@ public final class ViewReader<T> {
                 failures.isEmpty() ? null : failures.get(0).error());
     }
 
-    private Cursor<T> cursor() {
+    private ViewCursor<T> cursor() {
         return Objects.requireNonNull(cursor, "the reader is not started");
     }
 

@@ -3,71 +3,65 @@ package io.distsync.internal.read;
 import io.distsync.FeedStatus;
 import io.distsync.backend.FeedState;
 import io.distsync.internal.context.ServiceContext;
-import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a view, with the futures that complete when it is current. */
+/** The status of a view. Any thread may call {@link #get}, and the lock of the {@link ViewGroup} guards the rest. */
 final class ViewStatus {
 
-    /* Threads. Any thread may call get(). The lock of the ViewGroup guards the rest. */
+    /** Orders a stale view before one that catches up, and each by the time since which it is not current. */
+    static final Comparator<ViewStatus> WORST_FIRST = Comparator.<ViewStatus, Boolean>comparing(
+                    each -> each.state != FeedState.STALE)
+            .thenComparing(each -> each.since);
 
     private final ServiceContext context;
-    private List<CompletableFuture<Void>> awaitingCurrent = List.of();
     private volatile FeedStatus status;
-    private @Nullable Instant currentAsOf;
+    private FeedState state = FeedState.RESYNCING;
+    private Instant since; // MAX while the view is current
+    private boolean wasCurrent;
+    private final List<CompletableFuture<Void>> awaitingCurrent = new ArrayList<>(0);
 
     ViewStatus(ServiceContext context) {
         this.context = context;
-        this.status = new FeedStatus.Resyncing(context.time().instant());
+        this.since = context.time().instant();
+        this.status = new FeedStatus.Resyncing(since);
     }
 
     FeedStatus get() {
         return status;
     }
 
-    ViewReport report(Version position) {
-        return new ViewReport(status, position, currentAsOf);
+    /** Returns when the view was last current, or {@code null} if it is current or never was. */
+    @Nullable
+    Instant currentAsOf() {
+        return wasCurrent && state != FeedState.CURRENT ? since : null;
     }
 
     /** Returns a future that completes as soon as the view is current. */
     CompletableFuture<Void> whenCurrent() {
-        if (status.isCurrent()) {
-            return CompletableFuture.completedFuture(null);
-        }
         CompletableFuture<Void> future = new CompletableFuture<>();
-        if (awaitingCurrent.isEmpty()) {
-            awaitingCurrent = new ArrayList<>(1);
-        }
-        awaitingCurrent.add(future);
+        var unused = state == FeedState.CURRENT ? future.complete(null) : awaitingCurrent.add(future);
         return future;
     }
 
-    void change(FeedState state) {
-        FeedStatus before = status;
-        if (before.state() == state) {
+    void change(FeedState next) {
+        if (next == state) {
             return;
         }
-        if (state == FeedState.CURRENT) {
+        if (next == FeedState.CURRENT) {
+            since = Instant.MAX;
+            wasCurrent = true;
             status = new FeedStatus.Current();
-            currentAsOf = null;
-            List<CompletableFuture<Void>> due = awaitingCurrent;
-            awaitingCurrent = List.of();
-            due.forEach(future -> context.dispatcher().execute(() -> future.complete(null)));
-            return;
-        }
-        Instant since;
-        if (before instanceof FeedStatus.Stale stale) {
-            since = stale.since();
-        } else if (before instanceof FeedStatus.Resyncing resyncing) {
-            since = resyncing.since();
+            awaitingCurrent.forEach(future -> context.dispatcher().execute(() -> future.complete(null)));
+            awaitingCurrent.clear();
         } else {
-            since = context.time().instant();
-            currentAsOf = since;
+            since = state == FeedState.CURRENT ? context.time().instant() : since;
+            status = next == FeedState.STALE ? new FeedStatus.Stale(since) : new FeedStatus.Resyncing(since);
         }
-        status = state == FeedState.STALE ? new FeedStatus.Stale(since) : new FeedStatus.Resyncing(since);
+        state = next;
     }
 }

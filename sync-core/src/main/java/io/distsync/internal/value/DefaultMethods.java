@@ -1,11 +1,47 @@
 package io.distsync.internal.value;
 
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Finds out whether a call ends in a default method. Reflection cannot, because a proxy or a wrapper overrides every method. */
+/** Finds out whether an object leaves a method of an interface at its default, although a proxy or a wrapper overrides every method. */
 public final class DefaultMethods {
 
+    private static final Pattern GENERATED_CLASS = Pattern.compile("\\$(\\$|ByteBuddy|MockitoMock|Proxy\\d)");
+    private static final String SPRING_PROXY = "org.springframework.aop.framework.Advised";
     private static final ThreadLocal<BiConsumer<Object, String>> OBSERVER = new ThreadLocal<>();
+
+    /** A default method. */
+    public record Signature(Class<?> owner, String name, List<Class<?>> parameters) {
+
+        /** Returns true also if the class is hidden from reflection, unless it is a lambda. */
+        public boolean isOverriddenBy(Class<?> type) {
+            try {
+                return owner.isAssignableFrom(type)
+                        && type.getMethod(name, parameters.toArray(Class<?>[]::new))
+                                        .getDeclaringClass()
+                                != owner;
+            } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
+                return !type.isSynthetic();
+            }
+        }
+
+        /** Runs a call, and returns whether it has reached an object that lacks this method. A call of {@code super} does not count. */
+        public boolean isReachedBy(Runnable call) {
+            AtomicBoolean reached = new AtomicBoolean();
+            OBSERVER.set((receiver, method) -> reached.compareAndSet(
+                    false, method.equals(name) && !isOverriddenBy(writtenClass(receiver.getClass()))));
+            try {
+                call.run();
+            } finally {
+                OBSERVER.remove();
+            }
+            return reached.get();
+        }
+    }
 
     private DefaultMethods() {}
 
@@ -17,13 +53,32 @@ public final class DefaultMethods {
         }
     }
 
-    /** Runs the call, and passes the reports of its thread to the observer. */
-    public static void observe(Runnable call, BiConsumer<Object, String> observer) {
-        OBSERVER.set(observer);
-        try {
-            call.run();
-        } finally {
-            OBSERVER.remove();
+    /** Returns the class of the object, or that of its fixed target if it is a proxy of Spring, on which the core cannot depend. */
+    public static Class<?> targetClass(Object object, Class<?> owner) {
+        for (Class<?> advised : object.getClass().getInterfaces()) {
+            Object target = advised.getName().equals(SPRING_PROXY) ? fixedTarget(object, advised) : null;
+            if (target != null && owner.isInstance(target)) {
+                return targetClass(target, owner);
+            }
         }
+        return object.getClass();
+    }
+
+    private static @Nullable Object fixedTarget(Object proxy, Class<?> advised) {
+        try {
+            Method getSource = advised.getMethod("getTargetSource");
+            Object source = getSource.invoke(proxy);
+            Class<?> type = getSource.getReturnType();
+            return (Boolean) type.getMethod("isStatic").invoke(source)
+                    ? type.getMethod("getTarget").invoke(source)
+                    : null;
+        } catch (ReflectiveOperationException | LinkageError hiddenFromReflection) {
+            return null;
+        }
+    }
+
+    /** Returns the class, or its nearest superclass that no library has generated. */
+    public static Class<?> writtenClass(Class<?> type) {
+        return GENERATED_CLASS.matcher(type.getName()).find() ? writtenClass(type.getSuperclass()) : type;
     }
 }

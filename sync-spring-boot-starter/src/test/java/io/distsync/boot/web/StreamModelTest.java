@@ -43,8 +43,7 @@ class StreamModelTest {
                 trial.run();
             }
         });
-        assertThat(covered)
-                .containsExactly("changes in contents", "cut message", "filtered resume", "new contents", "resume");
+        assertThat(covered).containsExactly("cut message", "filtered resume", "new contents", "resume");
     }
 
     private static final class Trial implements AutoCloseable {
@@ -237,9 +236,9 @@ class StreamModelTest {
             assertThat(tab.values()).isEqualTo(history.get(commit));
             boolean reset = message.get("reset").asBoolean();
             if (reset) {
-                note(
-                        "changes in contents",
-                        message.path("changes").size() > tab.values().size());
+                assertThat(message.path("changes").size())
+                        .as("entries in the contents")
+                        .isEqualTo(tab.values().size());
             } else if (shownCommit > 0) {
                 Map<String, String> before = history.get(shownCommit);
                 assertThat(commit).isGreaterThan(shownCommit);

@@ -7,9 +7,11 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.ViewAge;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,10 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         if (!notCurrent.isEmpty()) {
             builder.withDetail("stale", describe(notCurrent));
         }
+        List<Map<String, Object>> blocked = blockedListeners();
+        if (!blocked.isEmpty()) {
+            builder.withDetail("blockedListeners", blocked);
+        }
         if (unreachableSince != null) {
             builder.withDetail("unreachableSince", unreachableSince.toString());
         }
@@ -89,6 +95,18 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
             builder.withDetail("store", new TreeMap<>(store)); // Sorted for stable output.
         }
         builder.status(worse(determineStatus(unreachableSince, broadcast, notCurrent), addSections(builder)));
+    }
+
+    /** A blocked listener does not lower the status, because the same change may block it on every node. */
+    private List<Map<String, Object>> blockedListeners() {
+        return ListenerActivity.on(service.backend()).stream()
+                .flatMap(listener -> listener.blocked().stream())
+                .sorted(Comparator.comparing(ListenerActivity.Blocked::topic)
+                        .thenComparing(ListenerActivity.Blocked::listener))
+                .limit(MAX_NAMES)
+                .<Map<String, Object>>map(each ->
+                        new TreeMap<>(Map.of("topic", each.topic(), "listener", each.listener(), "lag", each.lag())))
+                .toList();
     }
 
     /** Adds the details of each section and returns the worst level. */

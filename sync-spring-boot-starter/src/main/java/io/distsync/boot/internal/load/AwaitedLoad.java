@@ -33,7 +33,7 @@ public record AwaitedLoad(String name, FirstLoad view, LoadProgress progress) {
         return bean instanceof RecipeMap<?> map ? map.firstLoads().stream().map(AwaitedLoad::ofView) : Stream.empty();
     }
 
-    private static AwaitedLoad ofView(FirstLoad load) {
+    static AwaitedLoad ofView(FirstLoad load) {
         return new AwaitedLoad("the view of " + load.describe(), load, load);
     }
 

@@ -15,7 +15,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
 /**
- * Keeps traffic away from one context until its listener methods and injected views have their first contents.
+ * Keeps traffic away from one context until its listener methods and views have their first contents.
  *
  * <p>The gate takes effect when the application first accepts traffic, and opens for good once no load is unfinished. An outage of
  * the store opens it only until the store returns. {@link GatedAvailability} derives the readiness state from the gate. The gate
@@ -79,6 +79,7 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
                 onReadiness(change);
             }
         } else if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
+            loads.onRefreshed();
             availability = context.getBeanProvider(GatedAvailability.class).getIfUnique();
             context.addApplicationListener(new LastListener());
         } else if (event instanceof ContextClosedEvent && context.equals(event.getSource())) {

@@ -2,6 +2,8 @@ package io.distsync.boot.internal.load;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.LoadProgress;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
@@ -16,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
@@ -40,6 +44,9 @@ public final class PendingLoads {
     private final Supplier<TimeSource> time;
     private final Duration stallTimeout;
     private final Set<LoadProgress> abandoned = ConcurrentHashMap.newKeySet();
+
+    /** The views that were loading when the context had refreshed, or {@code null} before that. */
+    private volatile @Nullable List<FirstLoad> openedAtStart;
 
     // Guarded by the monitor.
     private Map<LoadProgress, Long> lastSteps = Map.of();
@@ -66,12 +73,27 @@ public final class PendingLoads {
         if (stallTimeout.isZero()) {
             return List.of();
         }
-        return Arrays.stream(beans.getSingletonNames())
+        List<AwaitedLoad> ofBeans = Arrays.stream(beans.getSingletonNames())
                 .map(beans::getSingleton)
                 .flatMap(AwaitedLoad::of)
                 .filter(load -> (!load.progress().isDone() && !abandoned.contains(load.progress())) || load.isRefused())
                 .distinct()
                 .toList();
+        Set<FirstLoad> included = ofBeans.stream().map(AwaitedLoad::view).collect(Collectors.toSet());
+        Stream<AwaitedLoad> others = openedViews().stream()
+                .filter(view -> !view.isDone() && !abandoned.contains(view) && !included.contains(view))
+                .map(AwaitedLoad::ofView);
+        return Stream.concat(ofBeans.stream(), others).toList();
+    }
+
+    /** Ignores the views that are opened through the service from now on, because each request may open one. */
+    void onRefreshed() {
+        openedAtStart = stallTimeout.isZero() ? List.of() : openedViews();
+    }
+
+    private List<FirstLoad> openedViews() {
+        List<FirstLoad> fixed = openedAtStart;
+        return fixed != null ? fixed : ListenerActivity.loadsOn(service.get().backend());
     }
 
     /** Omits the loads that wait for a store that is down. */
@@ -124,6 +146,7 @@ public final class PendingLoads {
                             describe(running),
                             Text.of(stallTimeout));
             abandoned.addAll(steps.keySet());
+            running.forEach(load -> abandoned.add(load.view()));
         }
     }
 

@@ -31,6 +31,7 @@ import io.distsync.version.Version;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -125,7 +126,16 @@ class LoadGateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Handle.class, ReplicaOfMap.class, EntryOfMap.class, ReplicaBean.class, DenyList.class})
+    @ValueSource(
+            classes = {
+                Handle.class,
+                ReplicaOfMap.class,
+                EntryOfMap.class,
+                ReplicaBean.class,
+                OwnReplica.class,
+                OwnLambda.class,
+                DenyList.class
+            })
     @DisplayName("F37: readiness waits for a load that outlasts the start")
     void slowLoad(Class<?> user) {
         calls.allowAll();
@@ -261,6 +271,27 @@ class LoadGateTest {
 
         assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
         assertThat(context.getBean(SyncService.class).status().notCurrent()).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("F37: the refusal of a view that a bean has opened through the service is only logged")
+    void refusedViewOfABean(CapturedOutput output) {
+        MemoryBudget.of(backend.unwrap()).setViewLimit(1_000);
+
+        assertThat(readiness(start(OwnReplica.class))).isEqualTo(ACCEPTING_TRAFFIC);
+        assertThat(output).contains("too large for a local view");
+    }
+
+    @Test
+    @DisplayName("F37: readiness ignores a view that is opened through the service after the refresh")
+    void laterView() {
+        var context = start(EveryState.class, "sync.lifecycle.load-stall-timeout=1d");
+        backend.hold();
+        context.getBean(SyncService.class).map(Topic.of(Token.class)).replica();
+
+        calls.allowAll();
+
+        eventually().untilAsserted(() -> assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC));
     }
 
     @Test
@@ -497,6 +528,20 @@ class LoadGateTest {
         @Bean
         MapReplica<Token> tokens(SyncService service) {
             return service.map(Topic.of(Token.class)).replica();
+        }
+    }
+
+    static class OwnReplica {
+
+        OwnReplica(SyncService sync) {
+            sync.map(Topic.of(Token.class)).replica();
+        }
+    }
+
+    static class OwnLambda {
+
+        OwnLambda(SyncService sync) {
+            sync.map(Topic.of(Token.class)).follow(Scope.keys(Set.of("token-1")), Version.ABSENT, changes -> {});
         }
     }
 }

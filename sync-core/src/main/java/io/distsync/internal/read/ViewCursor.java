@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One consumer of a view: its {@link Route}, and the contents that it has received. Every listener, publisher and stream polls a cursor.
  * It returns contents as a {@link Step.Jump}, and then each commit once and in order.
  */
-final class Cursor<T> extends Route<T> {
+final class ViewCursor<T> extends Route<T> {
 
     /*
      * Memory. A cursor that keeps up shares the contents of its view. One that lags applies the commits to its own tree, and adopts that of
@@ -44,11 +44,11 @@ final class Cursor<T> extends Route<T> {
     private FeedState feedState = FeedState.RESYNCING;
     private FeedState reportedState = FeedState.RESYNCING;
 
-    Cursor(View<T> view, Range range, Pace pace, Keep keep, Runnable wake) {
+    ViewCursor(View<T> view, Range range, Pace pace, Keep keep, Runnable wake) {
         super(view, range, pace, wake);
         this.filters = !pace.isForState() && !range.equals(view.range);
         this.keep = keep;
-        this.contents = Contents.empty(view.format, view.range);
+        this.contents = view.empty;
     }
 
     /** Declares that the consumer has the entries at a position. It may have any key of a key scope, in any version. */
@@ -60,10 +60,11 @@ final class Cursor<T> extends Route<T> {
 
     /** Provides the entries of a resumed consumer at the present position of its view. The caller holds the lock. */
     void offer(Contents<T> all) {
-        List<String> unknownKeys =
-                all.undecodable().list("").stream().map(Contents.Failure::key).toList();
-        offered = new Step.Snapshot<>(
-                all.stripped(new IdentityHashMap<>()), view.position(), unknownKeys, null, view.position());
+        Contents<T> keys = all.stripped(new IdentityHashMap<>());
+        for (String key : all.undecodableKeys()) {
+            keys = keys.with(Cell.withoutValue(key, Version.ABSENT));
+        }
+        offered = new Step.Snapshot<>(keys, view.position(), List.of(), null, view.position());
     }
 
     /** Returns whether the next jump shows each removal of an entry that the consumer has. */
@@ -88,7 +89,7 @@ final class Cursor<T> extends Route<T> {
 
     synchronized void keepNothing() {
         keep = Keep.NOTHING;
-        contents = Contents.empty(view.format, view.range).withUndecodable(contents.undecodable());
+        contents = view.empty.withUndecodable(contents.undecodable());
     }
 
     /** Returns the next step, or {@code null} if there is none at present. The consumer is woken when that changes. */
@@ -198,7 +199,6 @@ final class Cursor<T> extends Route<T> {
         if (entries != null && entries.position().link() == position.link()) {
             synchronized (this) {
                 contents = entries.contents();
-                entries.unknownKeys().forEach(key -> contents = contents.with(Cell.withoutValue(key, Version.ABSENT)));
             }
             knowsAllEntries = true;
             offered = null;

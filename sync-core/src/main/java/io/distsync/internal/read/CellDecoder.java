@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the entries and changes of a range into cells. */
-record Decoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
+record CellDecoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
 
     /** The cells that the node already has, which need no second copy. */
     interface Known<T> {
@@ -19,7 +19,7 @@ record Decoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
         Cell<T> find(String key, Version version);
     }
 
-    Decoder(TopicFormat<T> format, Range range) {
+    CellDecoder(TopicFormat<T> format, Range range) {
         this(format, range, (key, version) -> null);
     }
 
@@ -29,9 +29,7 @@ record Decoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
     }
 
     Step.Commit<T> decode(List<Change> commit) {
-        if (commit.size() == 1) {
-            return decode(commit.get(0));
-        }
+
         return join(commit.stream().map(this::decode).toList());
     }
 
