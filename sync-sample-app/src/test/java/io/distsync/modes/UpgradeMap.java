@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class UpgradeMap {
 
     /** The values take 35 MiB. That exceeds each page, the log, and the 32 MiB that the buffers of a node have. */
-    static final int LARGE = 40_000;
+    static final int LARGE = Integer.getInteger("sync.test.map.entries", 40_000);
 
     static final int ENTRIES_PER_WRITE = 20;
 
