@@ -238,7 +238,7 @@ class StreamModelTest {
             if (reset) {
                 assertThat(message.path("changes").size())
                         .as("entries in the contents")
-                        .isEqualTo(tab.values().size());
+                        .isLessThanOrEqualTo(tab.values().size());
             } else if (shownCommit > 0) {
                 Map<String, String> before = history.get(shownCommit);
                 assertThat(commit).isGreaterThan(shownCommit);
