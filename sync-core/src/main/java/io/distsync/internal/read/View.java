@@ -363,7 +363,10 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     }
 
     final void dropEntries() {
-        contents = contents.withoutEntries();
+        // The state of a private view would become outdated, and a reload would take it for the last good value.
+        contents = isShared()
+                ? contents.withoutEntries()
+                : Contents.empty(format, range).withUndecodable(contents.undecodable());
         hasContents = false;
         size.release();
     }
