@@ -22,7 +22,7 @@ final class Load<T> {
     /*
      * The base has the entries at the head of the first page, and the commits since then lead from it to the result. A later page can
      * show a newer version of an entry, or lack it. The first change of that key then proves whether the entry existed at the head. If it
-     * did, it keeps its earlier value until that change, so a consumer infers no removal.
+     * did, each consumer keeps the value that it has until that change, and so infers no removal.
      *
      * The load is complete when it has met the head of every page. After a rewind, the last head need not be the newest.
      */
@@ -125,7 +125,9 @@ final class Load<T> {
     Contents<T> complete(Executor afterPublishing) {
         List<String> unknownKeys = new ArrayList<>(atHead.undecodableKeys());
         existedAtHead.keySet().stream().filter(existedAtHead::get).forEach(unknownKeys::add);
-        Contents<T> base = base().keeping(earlier, unknownKeys);
+        List<String> withoutLaterValue =
+                unknownKeys.stream().filter(key -> !changed.containsKey(key)).toList();
+        Contents<T> base = base().keeping(earlier, withoutLaterValue);
         Contents<T> result = advance(base, position);
         snapshots.forEach((start, step) -> {
             Step.Snapshot<T> snapshot = start.equals(head)
