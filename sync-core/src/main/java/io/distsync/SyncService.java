@@ -301,22 +301,22 @@ public final class SyncService implements AutoCloseable {
      * @throws IllegalArgumentException if the topic {@linkplain Topic#withKeysOnlyLog logs keys only}
      */
     public <T> DistributedSync<T> sync(Class<T> type) {
-        return runtime(type).views().sync();
+        return runtime(type).views().sync("", null);
     }
 
     /** Opens a handle to an explicit topic, as {@link #sync(Class)} does. */
     public <T> DistributedSync<T> sync(Topic<T> topic) {
-        return runtime(topic).views().sync();
+        return runtime(topic).views().sync("", null);
     }
 
     /** Opens a handle and completes once its view is current. Cancelling the future closes the handle. */
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Class<T> type) {
-        return runtime(type).views().syncAsync();
+        return runtime(type).views().syncAsync("", null);
     }
 
     /** Opens a handle to an explicit topic, as {@link #syncAsync(Class)} does. */
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Topic<T> topic) {
-        return runtime(topic).views().syncAsync();
+        return runtime(topic).views().syncAsync("", null);
     }
 
     /** Returns the topic as a map of entries. The single state of a topic is the entry with the empty key. */

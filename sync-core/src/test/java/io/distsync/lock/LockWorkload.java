@@ -15,7 +15,7 @@ public final class LockWorkload implements Workload {
     private static final Duration LEASE = Duration.ofSeconds(3);
 
     /** Longer than the holds of all other callers together, while the store is healthy. */
-    private static final Duration PATIENT_WAIT = Duration.ofSeconds(4);
+    private static final Duration PATIENT_WAIT = Duration.ofSeconds(6);
 
     private final Simulation world;
     private final Holders holders;

@@ -114,7 +114,7 @@ final class Cell<T> implements Tree.Keyed {
 
     /** Returns the value for one reader. */
     Versioned<T> read() {
-        return shared.value() != null || copies == null ? shared : new Versioned<>(copies.get(), version(), present());
+        return copies == null || shared.value() != null ? shared : new Versioned<>(copies.get(), version(), present());
     }
 
     /** Returns the value for the status of a topic, which decodes a mutable value only on request. */

@@ -40,7 +40,8 @@ record CellDecoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
         if (range.contains(change.key())) {
             try {
                 Cell<T> cell = known.find(change.key(), change.version());
-                changes = List.of(Delta.of(cell != null ? cell : Cell.of(format, change), change));
+                cell = cell != null ? cell : Cell.of(format, change);
+                changes = List.of(new Delta<>(cell, change.previous(), change.cause(), null));
             } catch (UndecodableStateException e) {
                 failures = List.of(failure(change.key(), change.version(), e));
             }

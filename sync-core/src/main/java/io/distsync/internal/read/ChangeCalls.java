@@ -47,8 +47,12 @@ final class ChangeCalls<V> {
     ChangeCalls(ListenerTask<V> task, MapListener.WithPrevious<V> listener) {
         this.task = task;
         this.listener = listener;
-        this.demand = listener instanceof MethodListener<V> method ? method.demand() : OF_LAMBDA;
+        this.demand = demandOf(listener);
         this.duty = listener instanceof MethodListener<V> method ? method.duty() : null;
+    }
+
+    static Demand demandOf(MapListener<?> listener) {
+        return listener instanceof MethodListener<?> method ? method.demand() : OF_LAMBDA;
     }
 
     static Range rangeOf(Demand demand) {
@@ -100,7 +104,7 @@ final class ChangeCalls<V> {
         if (duty != null) {
             removals.remove(change.key());
             if (!change.cell().present()) {
-                removals.put(change.key(), demand.takesPrevious() ? change : change.withoutReplaced());
+                removals.put(change.key(), asDemanded(change));
             }
             if (removals.size() > MAX_REMOVALS) {
                 Delta<V> oldest = removals.values().iterator().next();
@@ -135,18 +139,16 @@ final class ChangeCalls<V> {
     private void call(List<Delta<V>> changes, Map<String, String> headers) {
         if (demand.calls() != Calls.COMMIT) {
             for (int i = 0; i < changes.size() && isActive(); i++) {
-                Delta<V> change = changes.get(i);
-                task.deliver(headers, () -> {
-                    if (demand.takesPrevious()) {
-                        change.passTo(listener);
-                    } else {
-                        listener.onChange(change.read(), null);
-                    }
-                });
+                Delta<V> change = asDemanded(changes.get(i));
+                task.deliver(headers, () -> change.passTo(listener));
             }
         } else if (!changes.isEmpty() && isActive()) {
             task.deliver(headers, () -> listener.onChanges(Delta.readAll(changes)));
         }
+    }
+
+    private Delta<V> asDemanded(Delta<V> change) {
+        return demand.takesPrevious() ? change : change.after(null);
     }
 
     private boolean isActive() {

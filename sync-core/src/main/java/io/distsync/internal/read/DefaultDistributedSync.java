@@ -68,7 +68,7 @@ final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
     public Versioned<T> versioned() {
         firstLoad.await();
         startAtLoadedState();
-        return display.frame().state().read();
+        return display.state().read();
     }
 
     /** The first load is no change for a caller that has never seen the view without it. */

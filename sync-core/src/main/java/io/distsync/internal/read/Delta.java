@@ -20,10 +20,6 @@ record Delta<T>(
         Change.Cause cause,
         @Nullable Cell<T> replaced) {
 
-    static <T> Delta<T> of(Cell<T> cell, Change change) {
-        return new Delta<>(cell, change.previous(), change.cause(), null);
-    }
-
     /** Returns the write of an entry that is new to the consumer. */
     static <T> Delta<T> adding(Cell<T> cell) {
         return new Delta<>(cell, Version.ABSENT, Change.Cause.WRITE, null);
@@ -31,11 +27,7 @@ record Delta<T>(
 
     /** Returns this change for a consumer that has last received the given cell. */
     Delta<T> after(@Nullable Cell<T> last) {
-        return last == null ? this : new Delta<>(cell, previous, cause, last);
-    }
-
-    Delta<T> withoutReplaced() {
-        return new Delta<>(cell, previous, cause, null);
+        return last == replaced ? this : new Delta<>(cell, previous, cause, last);
     }
 
     String key() {
@@ -46,14 +38,14 @@ record Delta<T>(
         return cell.version();
     }
 
-    MapChange<T> read() {
-        return new MapChange<>(key(), cell.read(), previous, cause);
+    MapChange<T> readAs(String key) {
+        return new MapChange<>(key, cell.read(), previous, cause);
     }
 
     /** The previous version names the previous value, which is older than the store's if the versions in between are unknown. */
     void passTo(MapListener.WithPrevious<T> listener) throws Exception {
         if (replaced == null) {
-            listener.onChange(read(), null);
+            listener.onChange(readAs(key()), null);
         } else {
             listener.onChange(new MapChange<>(key(), cell.read(), replaced.version(), cause), replaced.original());
         }
@@ -63,7 +55,7 @@ record Delta<T>(
     static <T> List<MapChange<T>> readAll(List<Delta<T>> changes) {
         List<MapChange<T>> list = new ArrayList<>(changes.size());
         for (int i = 0; i < changes.size(); i++) {
-            list.add(changes.get(i).read());
+            list.add(changes.get(i).readAs(changes.get(i).key()));
         }
         return list;
     }

@@ -14,8 +14,8 @@ final class Display<T> {
     /*
      * Threads. The lock of the ViewGroup guards the writes.
      *
-     * Index. A hash table spares a replica the search of the tree. It changes only after the tree that it describes has ceased to be
-     * visible. A reader that finds that tree still visible after its lookup has therefore read the right cell, and any other uses the tree.
+     * Index. A hash table spares a replica the search of the tree. It changes only after the frame that it describes has ceased to be
+     * visible. A reader that finds that frame still visible after its lookup has therefore read the right cell, and any other uses the tree.
      */
 
     /** One consistent picture. It stands for the earlier one until its switch is on. */
@@ -48,8 +48,12 @@ final class Display<T> {
     record Pending<T>(AtomicBoolean isOn, Frame<T> earlier) {}
 
     private volatile Frame<T> frame;
-    private volatile @Nullable Map<String, Cell<T>> index;
-    private volatile @Nullable Tree<Cell<T>> indexed;
+
+    /** Spares a handle two loads. It is {@code null} if the state must change together with another view or with a replica. */
+    private volatile @Nullable Cell<T> shownState;
+
+    private volatile @Nullable ConcurrentHashMap<String, Cell<T>> index;
+    private volatile @Nullable Frame<T> indexed;
 
     /** The changes that the index lacks, or {@code null} if it must be built again. */
     private @Nullable List<Cell<T>> unindexed;
@@ -64,18 +68,24 @@ final class Display<T> {
         return pending == null || pending.isOn().get() ? newest : pending.earlier();
     }
 
+    Cell<T> state() {
+        Cell<T> state = shownState;
+        return state != null ? state : frame().state();
+    }
+
     /** Returns an entry, or {@code null} if it is absent. */
+    @SuppressWarnings("ReferenceEquality") // Each publication has a frame of its own.
     @Nullable
     Cell<T> get(String key) {
-        Tree<Cell<T>> described = indexed;
-        Map<String, Cell<T>> table = index;
+        Frame<T> described = indexed;
+        ConcurrentHashMap<String, Cell<T>> table = index;
         Cell<T> found = table == null ? null : table.get(key);
-        Frame<T> visible = frame();
+        Frame<T> visible = described != null && described == frame ? described : frame();
         Facts.Fact<T> fact = visible.facts().isEmpty() ? null : visible.facts().get(key);
         if (fact != null) {
             return fact.cell().present() ? fact.cell() : null;
         }
-        return described == visible.contents().entries() && (found != null || !key.isEmpty())
+        return described == visible && (found != null || !key.isEmpty())
                 ? found
                 : visible.contents().get(key);
     }
@@ -89,11 +99,13 @@ final class Display<T> {
             state = fact.cell();
         }
         frame = new Frame<>(state, contents, facts, position, isOn == null ? null : new Pending<>(isOn, frame));
+        shownState = isOn == null && index == null ? state : null;
     }
 
     void enableIndex() {
         if (index == null) {
-            index = Map.of();
+            shownState = null;
+            index = new ConcurrentHashMap<>();
             updateIndex();
         }
     }
@@ -118,7 +130,7 @@ final class Display<T> {
         }
         Tree<Cell<T>> entries = frame.contents().entries();
         if (unindexed == null) {
-            Map<String, Cell<T>> built = new ConcurrentHashMap<>(entries.size());
+            ConcurrentHashMap<String, Cell<T>> built = new ConcurrentHashMap<>(entries.size());
             entries.list("").forEach(cell -> built.put(cell.key(), cell));
             index = built;
             unindexed = new ArrayList<>();
@@ -127,6 +139,6 @@ final class Display<T> {
             var unused = cell.present() ? table.put(cell.key(), cell) : table.remove(cell.key());
         }
         unindexed.clear();
-        indexed = entries;
+        indexed = frame;
     }
 }

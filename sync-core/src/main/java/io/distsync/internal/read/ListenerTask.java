@@ -9,7 +9,6 @@ import io.distsync.internal.context.CallWatch;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +47,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         this.load = view.firstLoad;
         this.metrics = view.context.metrics();
         this.tracing = view.context.tracing();
-        this.watch = new CallWatch(view.format, view.context, this::reportBlocked);
+        this.watch = new CallWatch(view.format, view.context, name, cursor::lag);
     }
 
     void start() {
@@ -121,20 +120,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
 
     @Override
     public final Optional<ListenerActivity.Blocked> blocked() {
-        return watch.isBlocked()
-                ? Optional.of(new ListenerActivity.Blocked(topic, name, cursor.lag()))
-                : Optional.empty();
-    }
-
-    private void reportBlocked() {
-        LogEvent.LISTENER_BLOCKED
-                .on(log)
-                .log(
-                        "Topic '{}': listener {} has not returned for {}, and is {} commits behind. Take a thread dump to find its call",
-                        topic,
-                        name,
-                        Text.of(CallWatch.LIMIT),
-                        cursor.lag());
+        return watch.blocked();
     }
 
     final void reportFailures(Step.Commit<T> commit) {
@@ -155,13 +141,8 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     }
 
     final void recordReset(Version from, Version to, ResetCause cause) {
-        log.debug(
-                "Topic '{}': listener {} is reset from {} to {} because {}",
-                topic,
-                name,
-                from,
-                to,
-                cause.description());
+        String reason = cause.description();
+        log.debug("Topic '{}': listener {} is reset from {} to {} because {}", topic, name, from, to, reason);
         resets++;
         metrics.reset(topic);
     }
@@ -195,12 +176,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     }
 
     final SyncStatus.ListenerStatus status() {
-        return new SyncStatus.ListenerStatus(
-                name,
-                cursor.pace == Pace.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY,
-                cursor.lag(),
-                delivered,
-                failed,
-                resets);
+        Delivery delivery = cursor.pace == Pace.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY;
+        return new SyncStatus.ListenerStatus(name, delivery, cursor.lag(), delivered, failed, resets);
     }
 }

@@ -18,7 +18,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
 
     private final MapListener<V> listener;
     private final @Nullable ChangeCalls<V> calls; // only for a method, or a listener with previous values
-    private boolean takesSnapshots;
+    private final boolean takesSnapshots;
     private boolean takesResets;
     private boolean hasReportedReset;
 
@@ -35,7 +35,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
                         : listener.getClass().getName(),
                 view,
                 listener instanceof MethodListener<V> method ? ChangeCalls.rangeOf(method.demand()) : view.range,
-                listener instanceof MethodListener<V> method ? ChangeCalls.paceOf(method.demand()) : Pace.COMMITS,
+                ChangeCalls.paceOf(ChangeCalls.demandOf(listener)),
                 !view.hasSnapshots() ? Keep.NOTHING : ChangeCalls.needsValues(listener) ? Keep.VALUES : Keep.VERSIONS);
         MapListenerForm form = MapListenerForm.of(listener);
         this.listener = listener;
@@ -128,8 +128,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
 
     private void deliverContents(Step.Jump<V> jump) {
         jump.to().errors(cursor.range).forEach(this::report);
-        takesSnapshots = takesSnapshots && deliverSnapshot(jump);
-        if (!takesSnapshots) {
+        if (!takesSnapshots || !deliverSnapshot(jump)) {
             reportGaps();
             deliverDifference(jump);
         }
@@ -140,10 +139,11 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     /** Returns false if the listener turns out to be a wrapper around one that takes only changes. */
     private boolean deliverSnapshot(Step.Jump<V> jump) {
         AtomicBoolean returned = new AtomicBoolean();
-        boolean isIgnored = MapListenerForm.ON_SNAPSHOT.isReachedBy(() -> deliver(Map.of(), () -> {
+        SyncTracing.Call call = () -> {
             listener.onSnapshot(inKeyOrder(jump), jump.position());
             returned.set(true);
-        }));
+        };
+        boolean isIgnored = MapListenerForm.ON_SNAPSHOT.isReachedBy(() -> deliver(Map.of(), call));
         if (returned.get() && !isIgnored) {
             cursor.keepNothing();
         } else {

@@ -2,6 +2,7 @@ package io.distsync.internal.read;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.internal.concurrent.SharedQueue;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
@@ -34,6 +35,9 @@ abstract class Route<T> implements View.Starter<T> {
     private FeedState stateAfterReplay = FeedState.RESYNCING;
     private FeedState stateBeforeStart = FeedState.RESYNCING;
     private Version position = Version.ABSENT;
+
+    /** The last snapshot shows or omits the entries of the commits up to here, so the log must lead through this position. */
+    private Version endOfSnapshot = Version.ABSENT;
 
     /** The gap with which the history of the position begins. The log continues the position only if the view has had no later one. */
     private volatile Step.@Nullable Gap<T> lastGap;
@@ -69,37 +73,30 @@ abstract class Route<T> implements View.Starter<T> {
             lastGap = view.awaitsFirstPage() ? null : view.lastGap(); // That page can include later commits.
             ownResults = view.ownResultsIn(range);
             view.enqueue(this);
-            if (!hasStart) {
-                var unused = view.group
-                        .await(() -> hasStart || closed || isDue(null))
-                        .thenRun(this::stopAwaitingOwnResults);
+            if (!ownResults.isAbsent()) {
+                var due = view.group.await(() -> hasStart || closed || isDue(null));
+                var unused = due.thenRun(this::stopAwaitingOwnResults);
             }
         }
     }
 
     private void stopAwaitingOwnResults() {
         synchronized (view.group) {
-            if (!hasStart && !ownResults.isAbsent()) {
-                ownResults = Version.ABSENT;
-                view.startDue(null);
-            }
+            ownResults = Version.ABSENT;
+            view.startDue(null);
         }
     }
 
     /** An interruption ends the wait, because the store may have lost the results. */
     @Override
     public final boolean isDue(@Nullable Change next) {
-        return view.hasReached(ownResults)
+        boolean hasOwnResults = view.hasReached(ownResults)
                 || (next != null
                         && !ownResults.isNewerThan(next.version())
                         && ownResults.link() != next.version().link())
                 || view.feedState() == FeedState.STALE
                 || view.lastGap() != lastGap;
-    }
-
-    @Override
-    public final boolean joinsLoads() {
-        return joinsLoads;
+        return hasOwnResults && (joinsLoads || !view.isLoading());
     }
 
     @Override
@@ -131,6 +128,11 @@ abstract class Route<T> implements View.Starter<T> {
     @Override
     public final void wake() {
         wake.run();
+    }
+
+    /** Returns the position after the last step. */
+    final Version position() {
+        return position;
     }
 
     /** Returns the position at which the consumer has started. Valid after its first jump. */
@@ -185,6 +187,7 @@ abstract class Route<T> implements View.Starter<T> {
         } else if (step instanceof Step.Snapshot<T> snapshot) {
             awaitsSnapshot = false;
             position = snapshot.position();
+            endOfSnapshot = snapshot.end();
         } else if (step instanceof Step.Gap<T> gap) {
             awaitsSnapshot = view.hasSnapshots();
             position = awaitsSnapshot ? position : gap.to();
@@ -232,15 +235,16 @@ abstract class Route<T> implements View.Starter<T> {
 
     private boolean fetchFromLog(LogReplay running) {
         List<Change> commit = running.poll();
-        if (commit != null) {
+        if (running.hasFailed() || (commit != null && bypasses(Commits.end(commit), endOfSnapshot))) {
+            restart();
+        } else if (commit != null) {
             CellDecoder<T> decoder = new CellDecoder<>(view.format, range);
             if (pace.isForState()) {
                 commit.forEach(change -> pending.add(decoder.decode(change)));
             } else {
                 pending.add(decoder.decode(commit));
             }
-        } else if (running.hasFailed()) {
-            restart();
+
         } else if (running.isComplete()) {
             replay = null;
             pending.add(new Step.State<>(stateAfterReplay));
@@ -250,12 +254,20 @@ abstract class Route<T> implements View.Starter<T> {
         return true;
     }
 
+    /** Returns whether a move takes the consumer past a position without meeting it, which shows that the store has lost it. */
+    private boolean bypasses(Version next, Version goal) {
+        return !Commits.hasReached(position, goal) && Commits.hasReached(next, goal) && next.link() != goal.link();
+    }
+
     private boolean fetchLatest() {
+        if (!isInHistoryOfView()) {
+            restart();
+            return true;
+        }
+
         synchronized (view.group) {
-            if (closed) {
-                return false;
-            } else if (!isInHistoryOfView()) {
-                enqueueAgain();
+            if (!isInHistoryOfView()) {
+                return true;
             } else if (latestFailure != buffer().newestFailure()) {
                 latestFailure = buffer().newestFailure();
                 pending.add(latestFailure);
@@ -272,22 +284,17 @@ abstract class Route<T> implements View.Starter<T> {
     private void restart() {
         boolean reloads = view.prepareReload();
         synchronized (view.group) {
+            leaveBuffer();
+            awaitsStart = true;
+            hasStart = false;
             joinsLoads = reloads;
-            enqueueAgain();
+            stateBeforeStart = FeedState.CURRENT;
+            if (!closed) {
+                view.enqueue(this);
+            }
         }
         if (reloads) {
             view.subscribe(Version.ABSENT);
-        }
-    }
-
-    private void enqueueAgain() {
-        leaveBuffer();
-        awaitsStart = true;
-        hasStart = false;
-        joinsLoads &= !view.isShared();
-        stateBeforeStart = FeedState.CURRENT;
-        if (!closed) {
-            view.enqueue(this);
         }
     }
 

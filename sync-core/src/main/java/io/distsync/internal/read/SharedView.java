@@ -225,7 +225,7 @@ final class SharedView<T> extends View<T> {
     // --- handles ----------------------------------------------------------------------------------------------------
 
     Cell<T> state() {
-        return display.frame().state();
+        return display.state();
     }
 
     /** Returns the headers of a version of the state, if it is the newest one and has arrived as a change. */

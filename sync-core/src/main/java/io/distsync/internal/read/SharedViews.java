@@ -58,6 +58,7 @@ final class SharedViews<T> implements LocalView {
 
     /** Removes a handle, and returns whether it was the last. The caller then closes the view. */
     boolean release(SharedView<T> view) {
+        view.signalEvent();
         if (--view.handles > 0) {
             return false;
         }

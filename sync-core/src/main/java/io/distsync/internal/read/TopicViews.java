@@ -11,7 +11,6 @@ import io.distsync.internal.context.EntryWrites;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.LocalView;
-import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.log.LogEvent;
@@ -74,22 +73,12 @@ public final class TopicViews<T> {
 
     // --- handles ----------------------------------------------------------------------------------------------------
 
-    /** Opens a handle on the single state. */
-    public DistributedSync<T> sync() {
-        return openSync("", null);
-    }
-
-    /** Opens a handle on one entry. The group is that of {@link #replica}. */
-    public DistributedSync<T> sync(String key, Set<AutoCloseable> group) {
+    /** Opens a handle on one entry, or on the state for the empty key. The group is that of {@link #replica}. */
+    public DistributedSync<T> sync(String key, @Nullable Set<AutoCloseable> group) {
         return openSync(key, group);
     }
 
-    /** Opens a handle on the single state and completes once it is current. Cancelling the future closes the handle. */
-    public CompletableFuture<DistributedSync<T>> syncAsync() {
-        return syncAsync("", null);
-    }
-
-    /** Opens a handle on one entry, as {@link #syncAsync()} does. */
+    /** Opens a handle as {@link #sync} does, and completes once it is current. Cancelling the future closes the handle. */
     public CompletableFuture<DistributedSync<T>> syncAsync(String key, @Nullable Set<AutoCloseable> group) {
         DefaultDistributedSync<T> handle = openSync(key, group);
         return closingOnFailure(handle.whenCurrent().thenApply(current -> handle), handle::close);
@@ -152,10 +141,8 @@ public final class TopicViews<T> {
         MapListenerForm form = MapListenerForm.of(listener);
         boolean takesAllAsChanges = scope instanceof Scope.Entries && !form.takesSnapshots();
         if (logsValues && takesAllAsChanges && after.isAbsent()) {
-            String prefix = listener instanceof MethodListener<T> method
-                    ? method.demand().prefix()
-                    : "";
-            DefaultMapReplica<T> handle = openRange(Range.ofPrefix(prefix), group);
+            DefaultMapReplica<T> handle =
+                    openRange(Range.ofPrefix(ChangeCalls.demandOf(listener).prefix()), group);
             var unused = listen(handle, listener, after);
             return handle::close;
         }
@@ -199,17 +186,16 @@ public final class TopicViews<T> {
         View<T> whole = handle.view;
         View<T> own = cursor.view;
         BooleanSupplier isInVain = () -> whole.hasEnded() || own.hasEnded() || own.lastGap() != null;
+        BooleanSupplier haveMet = () ->
+                whole.hasContents() && own.position().link() == whole.position().link();
         synchronized (viewGroup) {
-            var unused = viewGroup
-                    .when(() -> isInVain.getAsBoolean()
-                            || (whole.hasContents()
-                                    && whole.position().link() == own.position().link()))
-                    .thenRun(() -> {
-                        if (!isInVain.getAsBoolean()) {
-                            cursor.offer(whole.contents());
-                        }
-                        context.dispatcher().execute(handle::close);
-                    });
+            var due = viewGroup.when(() -> isInVain.getAsBoolean() || haveMet.getAsBoolean());
+            var unused = due.thenRun(() -> {
+                if (!isInVain.getAsBoolean()) {
+                    cursor.offer(whole.contents());
+                }
+                context.dispatcher().execute(handle::close);
+            });
         }
     }
 
@@ -221,26 +207,20 @@ public final class TopicViews<T> {
         return handle;
     }
 
-    private void untrack(Subscription handle, @Nullable Set<AutoCloseable> group) {
+    private void release(Subscription handle, View<T> view, @Nullable Set<AutoCloseable> group) {
         if (group != null) {
             group.remove(handle);
         }
         openHandles.remove(handle);
+        release(view);
     }
 
     // --- views ------------------------------------------------------------------------------------------------------
 
     private ViewHandle<T, PrivateView<T>> openPrivate(Scope scope, PayloadDemand demand, Set<AutoCloseable> group) {
         PrivateView<T> view = new PrivateView<>(viewGroup, format, scope, demand, context);
-        synchronized (viewGroup) {
-            viewGroup.add(view, view.range);
-        }
-        return track(
-                new ViewHandle<>(view, closed -> {
-                    untrack(closed, group);
-                    view.close();
-                }),
-                group);
+        viewGroup.add(view, view.range);
+        return track(new ViewHandle<>(view, closed -> release(closed, view, group)), group);
     }
 
     /** Returns a shared view with the range, and subscribes it on first use. Each call needs one matching {@link #release}. */
@@ -273,16 +253,9 @@ public final class TopicViews<T> {
         return view;
     }
 
-    private void release(Subscription handle, SharedView<T> view, @Nullable Set<AutoCloseable> group) {
-        untrack(handle, group);
-
-        release(view);
-    }
-
-    private void release(SharedView<T> view) {
+    private void release(View<T> view) {
         synchronized (viewGroup) {
-            view.signalEvent();
-            if (!shared.release(view)) {
+            if (view instanceof SharedView<T> used && !shared.release(used)) {
                 return;
             }
             if (shared.isEmpty()) {

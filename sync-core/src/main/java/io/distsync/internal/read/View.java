@@ -42,9 +42,6 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         /** Returns whether the consumer can start at the present position, or before the given change. */
         boolean isDue(@Nullable Change next);
 
-        /** Returns whether the consumer can start with a load that is not complete. */
-        boolean joinsLoads();
-
         /** Takes a place at the end of the buffer, after these steps. */
         void start(List<Step<T>> first);
     }
@@ -229,12 +226,9 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
             }
         };
         synchronized (group) {
-            if (ended) {
-                return;
-            }
-            if (holdsEvents && !group.isAlone()) {
+            if (!ended && holdsEvents && !group.isAlone()) {
                 group.hold(this, unlessEnded);
-            } else {
+            } else if (!ended) {
                 group.run(this, unlessEnded);
             }
         }
@@ -293,9 +287,9 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     }
 
     private void report(Contents.Failure failure) {
-        var unused =
-                UndecodableValues.report(context, format, failure.key(), failure.version(), (UndecodableStateException)
-                        Objects.requireNonNull(failure.error().getCause()));
+        var reason = (UndecodableStateException)
+                Objects.requireNonNull(failure.error().getCause());
+        var unused = UndecodableValues.report(context, format, failure.key(), failure.version(), reason);
     }
 
     private void finishEvent() {
@@ -315,10 +309,8 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     /** Reports the size to the node, and returns the reason if the view does not fit. */
     final @Nullable RejectedException checkSize() {
         long bytes = load != null ? load.charge() : contents.charge();
-        return size.refusal(
-                format.givenName(),
-                load != null ? load.size() : contents.entries().size(),
-                bytes > 0 && isCharged() ? bytes : 0);
+        int entries = load != null ? load.size() : contents.entries().size();
+        return size.refusal(format.givenName(), entries, bytes > 0 && isCharged() ? bytes : 0);
     }
 
     private void refuse(RejectedException refusal) {
@@ -364,9 +356,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
 
     final void dropEntries() {
         // The state of a private view would become outdated, and a reload would take it for the last good value.
-        contents = isShared()
-                ? contents.withoutEntries()
-                : Contents.empty(format, range).withUndecodable(contents.undecodable());
+        contents = isShared() ? contents.withoutEntries() : empty.withUndecodable(contents.undecodable());
         hasContents = false;
         size.release();
     }
@@ -433,7 +423,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         Throwable refusal = firstLoad.refusal();
         if (refusal != null) {
             starter.start(List.of(new Step.Refused<>(refusal)));
-        } else if (ended || awaitsFirstPage || (load != null && !starter.joinsLoads()) || !starter.isDue(next)) {
+        } else if (ended || awaitsFirstPage || !starter.isDue(next)) {
             return false;
         } else if (load != null) {
             starter.start(List.of(load.snapshot()));

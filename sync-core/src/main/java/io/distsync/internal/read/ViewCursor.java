@@ -76,11 +76,6 @@ final class ViewCursor<T> extends Route<T> {
         return contents;
     }
 
-    /** Returns whether the contents still have their values. */
-    boolean keepsValues() {
-        return keep == Keep.VALUES;
-    }
-
     synchronized void keepVersionsOf(Contents<T> received) {
         keep = Keep.VERSIONS;
         contents = received;
@@ -128,12 +123,10 @@ final class ViewCursor<T> extends Route<T> {
 
     /** Returns the step if it must wait for another view. After a timeout, no step waits until that view has caught up. */
     private @Nullable Step<T> holdBack(Step<T> step) {
-        Version end = step instanceof Step.Commit<T> commit
-                ? commit.end()
-                : step instanceof Step.Snapshot<T> snapshot ? snapshot.position() : null;
-        if (end == null) {
+        if (!(step instanceof Step.Commit || step instanceof Step.Snapshot)) {
             return null;
         }
+        Version end = position();
         synchronized (view.group) {
             if (view.mayDeliver(end)) {
                 otherViews = null;
@@ -231,7 +224,7 @@ final class ViewCursor<T> extends Route<T> {
 
     @Override
     public boolean holdsOldContents() {
-        return (pace.startsAfterLoad() ? keep == Keep.VALUES : keep == Keep.VERSIONS && !isStripped)
+        return (pace == Pace.BUFFERED_COMMITS ? keep == Keep.VALUES : keep == Keep.VERSIONS && !isStripped)
                 && isBehindBuffer();
     }
 

@@ -58,7 +58,7 @@ final class ViewGroup implements FeedObserver {
         this.context = context;
     }
 
-    void add(Member view, Range range) {
+    synchronized void add(Member view, Range range) {
         needsSignals = ++views > 1 || !range.isPrefix();
         sharedViews += view.isShared() ? 1 : 0;
     }
@@ -116,6 +116,7 @@ final class ViewGroup implements FeedObserver {
         }
     }
 
+    /** The position moves after the events, because it tells the view of an entry that it has all changes up to there. */
     private void flush(Version reached) {
         Set<Member> changed = held.isEmpty() ? Set.of() : new LinkedHashSet<>();
         for (Event event : held) {

@@ -33,8 +33,8 @@ class ViewHandle<T, V extends View<T>> implements Subscription {
     /** Starts a listener without waiting for the first load. */
     final Subscription listen(ListenerTask<T> task) {
         requireOpen();
-        task.start();
         add(task);
+        task.start();
         return () -> {
             remove(task);
             task.close();

@@ -198,8 +198,8 @@ public final class ViewReader<T> {
     public @Nullable Batch<T> scan() {
         String first = nextKey;
         Contents<T> contents = cursor().contents();
-        hasGap |= first != null
-                && (!cursor().keepsValues() || (pace == Pace.BUFFERED_COMMITS && cursor().isBehindBuffer()));
+        // A cursor behind the buffer sheds its contents.
+        hasGap |= first != null && pace == Pace.BUFFERED_COMMITS && cursor().isBehindBuffer();
         if (first == null || hasGap) {
             return null;
         }
@@ -292,15 +292,9 @@ public final class ViewReader<T> {
     }
 
     private Batch<T> batch(Stream<Delta<T>> changes, Version end, List<Contents.Failure> failures) {
-        return new Batch<>(
-                changes.map(change -> new MapChange<>(
-                                range.isPrefix() ? change.key() : "",
-                                change.cell().read(),
-                                change.previous(),
-                                change.cause()))
-                        .iterator(),
-                end,
-                failures.isEmpty() ? null : failures.get(0).error());
+        Stream<MapChange<T>> values = changes.map(change -> change.readAs(range.isPrefix() ? change.key() : ""));
+        Throwable failure = failures.isEmpty() ? null : failures.get(0).error();
+        return new Batch<>(values.iterator(), end, failure);
     }
 
     private ViewCursor<T> cursor() {
