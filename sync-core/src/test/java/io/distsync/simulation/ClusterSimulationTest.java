@@ -95,6 +95,7 @@ class ClusterSimulationTest {
             List<Workload> workloads = List.of(
                     new StateWorkload(world),
                     new MapWorkload(world),
+                    new UndecodableWorkload(world),
                     new LockWorkload(world),
                     new ElectionWorkload(world),
                     new JobWorkload(world));

@@ -169,25 +169,25 @@ public final class Journal {
 
     /** Returns whether the entry has had this version at the given moment or later. */
     boolean hasHeld(String key, Version version, int since) {
-        return firstMomentOfEntry(key, version, since) != NEVER;
-    }
-
-    /** Returns whether the entry has been absent at the given moment or later, and has been written after that. */
-    boolean wasRecreated(String key, int since) {
-        int absent = firstMomentOfEntry(key, Version.ABSENT, since);
-        return absent != NEVER
-                && statesSince(key, absent).stream()
-                        .anyMatch(state -> !state.version().isAbsent() && state.moment() > absent);
+        Change change = find(version);
+        boolean isWrittenSince =
+                change != null && !change.isTombstone() && change.key().equals(key) && momentOf(version) >= since;
+        return isWrittenSince || firstMomentOfEntry(key, version, since) != NEVER;
     }
 
     /** Returns the state at the moment, if the key was written by then, and all later states. */
     private List<EntryState> statesSince(String key, int moment) {
         List<EntryState> states = statesByKey.getOrDefault(key, List.of());
-        int first = states.size() - 1;
-        while (first > 0 && states.get(first).moment() > moment) {
-            first--;
+        int first = 0;
+        for (int end = states.size(); end - first > 1; ) {
+            int middle = (first + end) >>> 1;
+            if (states.get(middle).moment() > moment) {
+                end = middle;
+            } else {
+                first = middle;
+            }
         }
-        return states.subList(Math.max(0, first), states.size());
+        return states.subList(first, states.size());
     }
 
     /** Returns the keys that the topic has ever had. */

@@ -42,9 +42,13 @@ final class ListenerCopy {
     private boolean inContents = true;
     private boolean knowsHeadOfContents;
     private boolean skipsContents;
-    private boolean expectsGuesses;
+    private boolean takesSnapshots;
+
     private boolean reloads;
+    private boolean skipsRunningLoad;
     private boolean lacksEntries;
+    private int callsSinceContents;
+    private @Nullable EarlierResults earlier;
 
     /** The moment of the first call of the present contents. */
     private int contentsEnd = Journal.NEVER;
@@ -71,9 +75,14 @@ final class ListenerCopy {
         lacksEntries |= entries.keySet().retainAll(lastReceived.keySet());
     }
 
-    /** Signals that the node does not know the entries from before {@link #resumeAt}, and infers removals from later keys. */
-    void expectGuessedRemovals() {
-        expectsGuesses = true;
+    void discardAllEntries() {
+        lastReceived.clear();
+        discardResumedEntries();
+    }
+
+    /** Signals that the listener is about to register. */
+    void expectEarlierResults() {
+        earlier = new EarlierResults(observer, scope);
     }
 
     /** Makes the copy take the present entries of the store whenever contents begin, because the listener skips them. */
@@ -84,6 +93,7 @@ final class ListenerCopy {
     void expectContents() {
         inContents = true;
         knowsHeadOfContents = false;
+        callsSinceContents = 0;
         contentsEnd = Journal.NEVER;
     }
 
@@ -93,6 +103,7 @@ final class ListenerCopy {
         reloads = !lastReceived.isEmpty();
         lacksEntries = false;
         if (skipsContents) {
+            skipsRunningLoad = !observer.peers.isCurrent();
             entries.clear();
             entries.putAll(journal.entriesAt(contentsEnd, scope));
         }
@@ -100,12 +111,28 @@ final class ListenerCopy {
 
     /** Takes the entries of a snapshot, which may be newer than its head. */
     void replace(Map<String, Version> snapshot, Version head) {
+        observer.check(
+                contentsEnd == Journal.NEVER || journal.momentOf(head) <= contentsEnd,
+                "F31",
+                "begins at %s, after its registration",
+                head);
+        observer.checkIsNotBehind(snapshot, journal.momentOf(head), scope, "S32");
+        observer.checkViewsShow(journal.find(head));
+        if (earlier != null) {
+            earlier.checkContents(snapshot);
+        }
         beginContents();
+        takesSnapshots = true;
         knowsHeadOfContents = true;
         position = head;
         entries.clear();
         entries.putAll(snapshot);
         lastReceived.clear();
+    }
+
+    /** Returns a position that the listener has reached. */
+    Version position() {
+        return position;
     }
 
     /** Returns the keys of all changes so far. */
@@ -118,6 +145,10 @@ final class ListenerCopy {
     /** Accepts a call with a whole commit, or with contents. */
     void acceptTogether(List<MapChange<Value>> changes) {
         changes.forEach(this::accept);
+        if (earlier != null && !skipsContents) {
+            earlier.checkContents(entries);
+        }
+        knowsHeadOfContents |= ++callsSinceContents > 1; // The contents take one call.
         Change first = stored(changes.get(0));
         if (first != null && (!inContents || knowsHeadOfContents)) {
             List<Change> rest = journal.between(first.version(), journal.endOfCommit(first), scope);
@@ -130,16 +161,23 @@ final class ListenerCopy {
     /** Accepts a change with the value that it replaces. */
     void accept(MapChange<Value> change, @Nullable Value previous) {
         MapChange<Value> last = lastReceived.get(change.key());
-        boolean isKnown = last != null && Observer.versionOf(last.versioned()).equals(change.previous());
+        Version had = last == null ? Version.ABSENT : Observer.versionOf(last.versioned());
+        boolean isKnown = !had.isAbsent() && !(skipsContents && observer.world.store.hasLostCommitsSince(had));
+
         accept(change);
+        boolean isNamed = Objects.equals(previous, observer.ledger.valueAt(change.previous()));
+        boolean mayBeUnknown =
+                !skipsContents || inContents || skipsRunningLoad || observer.peers.feed.hasGapSince(contentsEnd);
+        boolean fitsUnreceivedEntry = previous == null ? isNamed || mayBeUnknown : isNamed && skipsContents;
         observer.check(
-                (previous == null && !isKnown) || Objects.equals(previous, observer.ledger.valueAt(change.previous())),
-                "F40",
-                "receives %s as the value of '%s' at %s",
+                isKnown ? isNamed && change.previous().equals(had) : fitsUnreceivedEntry,
+                "F58",
+                "receives %s at %s as the previous value of '%s', and has %s",
                 previous,
+                change.previous(),
                 change.key(),
-                change.previous());
-        if (inContents && reloads && isKnown && previous != null) {
+                had);
+        if (inContents && reloads && isKnown) {
             observer.world.reach(Situation.PREVIOUS_VALUE_IN_RESET);
         }
     }
@@ -152,6 +190,8 @@ final class ListenerCopy {
         Change stored = stored(change);
         if (stored != null) {
             checkContinues(change, stored);
+            checkIsNew(change, stored);
+            observer.checkViewsShow(stored);
             noteIfBeyondBuffer(stored);
             position = stored.version();
         } else if (!inContents) {
@@ -187,7 +227,7 @@ final class ListenerCopy {
                     .anyMatch(moment -> journal.entryAt(key, moment).isAbsent());
             observer.check(change.cause() == Change.Cause.DELETE, "F35", "receives an inferred expiry of '%s'", key);
             observer.check(
-                    isAbsent || mayBeEarly(change),
+                    isAbsent,
                     "F35",
                     "receives an inferred removal of '%s', which exists at %s",
                     key,
@@ -207,13 +247,25 @@ final class ListenerCopy {
                 head -> head.revision() == version.revision() && !head.isNewerThan(version), (int) version.revision());
     }
 
-    /**
-     * Returns whether an inferred removal may anticipate the real one. A load forgets a removal if the entry is written again before the
-     * load ends, so the listener receives that removal twice.
-     */
-    private boolean mayBeEarly(MapChange<Value> removal) {
-        return removal.removalInferred()
-                && momentsOf(removal).anyMatch(moment -> journal.wasRecreated(removal.key(), moment));
+    /** Contents after a reset are only the difference. Their previous versions are those that the listener has. */
+    private void checkIsNew(MapChange<Value> change, Change stored) {
+        String key = change.key();
+        if (earlier != null) {
+            earlier.check(key, Observer.versionOf(change.versioned()));
+            observer.check(
+                    !skipsContents || !earlier.include(stored), "F55", "receives the earlier %s", stored.version());
+        }
+        Version had = entries.getOrDefault(key, Version.ABSENT);
+        if (!takesSnapshots && !skipsContents) {
+            observer.check(!had.equals(stored.version()), "F57", "receives '%s' at %s again", key, had);
+            observer.check(
+                    change.previous().equals(had) || change.previous().equals(stored.previous()),
+                    "F58",
+                    "receives %s as the previous version of '%s', and has %s",
+                    change.previous(),
+                    key,
+                    had);
+        }
     }
 
     private void checkContinues(MapChange<Value> change, Change stored) {
@@ -277,8 +329,7 @@ final class ListenerCopy {
                 last == null
                         || last.versioned().present()
                         || !last.previous().equals(removal.previous())
-                        || observer.world.store.hasLostCommitsSince(removal.previous())
-                        || mayBeEarly(last),
+                        || observer.world.store.hasLostCommitsSince(removal.previous()),
                 "F35",
                 "receives the removal of '%s' at %s twice",
                 key,
@@ -286,17 +337,14 @@ final class ListenerCopy {
         if (removal.removalInferred()) {
             observer.world.reach(Situation.INFERRED_REMOVAL);
             observer.check(
-                    entries.containsKey(key) || skipsContents || isGuessed(removal),
-                    "F35",
-                    "receives an inferred removal of '%s', which it does not have",
-                    key);
+                    removal.previous().equals(entries.get(key)) || skipsContents,
+                    "F58",
+                    "receives an inferred removal of '%s' at %s, which it does not have",
+                    key,
+                    removal.previous());
         } else if (inContents && reloads && entries.containsKey(key) && !observer.isSlow()) {
             observer.world.reach(Situation.REMOVAL_DURING_RELOAD);
         }
-    }
-
-    private boolean isGuessed(MapChange<Value> removal) {
-        return expectsGuesses && removal.previous().isAbsent() && !lastReceived.containsKey(removal.key());
     }
 
     private void requireReset(String guarantee, String problem, Object... arguments) {

@@ -13,71 +13,84 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link MapListener} of the whole map, in one of its forms. It listens to a replica, follows the map, or resumes from a position. */
+/** A {@link MapListener} of the whole map or of some keys, in one of its forms. It listens to a replica, follows the map, or resumes from a position. */
 final class MapObserver extends Observer {
 
     private final ListenerCopy copy;
     private boolean resumes;
     private boolean learnsOfResets = true;
     private boolean awaitsSnapshot = true;
+    private FeedState feedState = FeedState.RESYNCING;
 
-    private MapObserver(TopicWorkload workload, SimulatedNode node, String kind) {
+    /** Whether the listener and the replica of its node have stood at one position. */
+    private boolean hasMetReplica;
+
+    private MapObserver(TopicWorkload workload, SimulatedNode node, String kind, Scope scope) {
         super(workload, node, kind);
-        copy = new ListenerCopy(this, key -> true, () -> !learnsOfResets);
+        copy = new ListenerCopy(
+                this,
+                key -> !(scope instanceof Scope.Keys named) || named.keys().contains(key),
+                () -> !learnsOfResets && hasNewReset(ListenerOfChanges.class.getName()));
     }
 
     static MapObserver onReplica(TopicWorkload workload, SimulatedNode node, SyncMap<Value> map) {
-        MapObserver observer = new MapObserver(workload, node, "listener of a replica");
+        MapObserver observer = new MapObserver(workload, node, "listener of a replica", Scope.entries());
         var unused = map.replicaAsync().thenAccept(replica -> {
+            observer.copy.expectEarlierResults();
+            if (observer.peers.isCurrent()) {
+                observer.copy.beginContents();
+            }
             replica.onChange(observer.anyListener());
             observer.onOpened(replica);
         });
         return observer;
     }
 
-    static MapObserver following(TopicWorkload workload, SimulatedNode node, SyncMap<Value> map) {
-        MapObserver observer = new MapObserver(workload, node, "subscription");
-        observer.onOpened(map.follow(Scope.entries(), Version.ABSENT, observer.anyListener()));
+    static MapObserver following(TopicWorkload workload, SimulatedNode node, SyncMap<Value> map, Scope scope) {
+        MapObserver observer = new MapObserver(
+                workload, node, scope instanceof Scope.Keys ? "subscription of keys" : "subscription", scope);
+        observer.copy.expectEarlierResults();
+        observer.onOpened(map.follow(scope, Version.ABSENT, observer.anyListener()));
         return observer;
     }
 
     /** @param after a position that may lie inside a commit, and may be trimmed or lost */
     static MapObserver resuming(TopicWorkload workload, SimulatedNode node, SyncMap<Value> map, Version after) {
-        MapObserver observer = new MapObserver(workload, node, "resumed subscription");
+        MapObserver observer = new MapObserver(workload, node, "resumed subscription", Scope.entries());
         observer.note("resumes after %s", after);
         observer.resumes = true;
         observer.awaitsSnapshot = false;
         observer.copy.resumeAt(after);
-        observer.onOpened(map.follow(Scope.entries(), after, observer.anyResumedListener(after)));
+        observer.onOpened(map.follow(Scope.entries(), after, observer.anyResumedListener()));
         return observer;
     }
 
     private MapListener<Value> anyListener() {
-        return switch (world.random.nextInt(3)) {
+        return switch (world.random.nextInt(4)) {
             case 0 -> new ListenerOfSnapshots();
             case 1 -> new ListenerOfResets();
+            case 2 -> new Wrapper();
             default -> new ListenerOfPreviousValues();
         };
     }
 
     /** A resumed listener cannot have previous values. A resumed lambda would block its event until the store replies. */
-    private MapListener<Value> anyResumedListener(Version after) {
-        if (nodeKnowsKeysAt(after) && world.random.nextBoolean()) {
+    private MapListener<Value> anyResumedListener() {
+        if (world.random.nextInt(8) == 0) {
+            return new Wrapper();
+        }
+        if (world.random.nextBoolean()) {
             learnsOfResets = false;
             return new ListenerOfChanges();
         }
         return world.random.nextBoolean() ? new ListenerOfSnapshots() : new ListenerOfResets();
     }
 
-    /**
-     * A node takes the earlier keys of a resumed listener without {@code onReset} from its replica. The listener can miss a removal if
-     * that replica is behind the position, or in a lost history.
-     */
-    private boolean nodeKnowsKeysAt(Version after) {
-        return !world.sizes.losesCommits() && !after.isNewerThan(workload.positionOf(node));
-    }
-
     private class ListenerOfChanges implements MapListener<Value> {
+
+        ListenerOfChanges() {
+            note("is a %s", getClass().getSimpleName());
+        }
 
         @Override
         public void onChanges(List<MapChange<Value>> changes) {
@@ -85,11 +98,15 @@ final class MapObserver extends Observer {
                 Version last = changes.get(changes.size() - 1).versioned().version();
                 note("receives %d changes up to %s", changes.size(), last);
                 copy.acceptTogether(changes);
+                hasMetReplica = hasMetReplica
+                        || (resumes && feedState == FeedState.CURRENT && peers.replicaMatches(last::equals));
             });
         }
 
         @Override
         public void onState(FeedState state) {
+            check(state != feedState, "F17", "receives the state %s twice", state);
+            feedState = state;
             if (state == FeedState.CURRENT && isOpen()) {
                 note("is current");
                 copy.checkIsConsistent();
@@ -99,10 +116,11 @@ final class MapObserver extends Observer {
         @Override
         public void onError(Throwable error) {
             if (error instanceof SkippedChangesException && !learnsOfResets) {
+                check(!hasMetReplica, "F35", "learns of a gap although its node knows its entries");
                 note("learns of a gap");
                 copy.expectContents();
                 copy.discardResumedEntries();
-                copy.expectGuessedRemovals();
+
             } else {
                 check(node.process.isDead(), "F12", "receives %s", error);
             }
@@ -112,16 +130,9 @@ final class MapObserver extends Observer {
     private class ListenerOfResets extends ListenerOfChanges {
 
         @Override
-        public void onReset(Version from, Version to) {
+        public void onReset(Version from, Version to) throws Exception {
             onCall(() -> {
-                note("is reset from %s to %s", from, to);
-                if (world.sizes.listenerBuffer() == 0) {
-                    checkResetIsNeeded(from, world.sizes.retention());
-                } else if (!isSlow()) {
-                    // Each change of the feed's state also takes a place in the buffer, and a slow listener collects
-                    // many.
-                    checkResetIsNeeded(from, Math.min(world.sizes.listenerBuffer() / 4, world.sizes.retention()));
-                }
+                checkReset(from, to);
                 awaitsSnapshot = true;
                 copy.expectContents();
                 if (resumes) {
@@ -129,6 +140,35 @@ final class MapObserver extends Observer {
                     copy.discardResumedEntries();
                 }
             });
+        }
+    }
+
+    /** Overrides each method as a proxy does, although its target takes only changes. */
+    private final class Wrapper extends ListenerOfResets {
+
+        private final MapListener<Value> target = super::onChanges;
+        private boolean hasHadGap;
+
+        @Override
+        public void onSnapshot(List<MapEntry<Value>> entries, Version head) throws Exception {
+            target.onSnapshot(entries, head);
+        }
+
+        @Override
+        public void onReset(Version from, Version to) throws Exception {
+            super.onReset(from, to);
+            target.onReset(from, to);
+        }
+
+        /** The node holds no keys for a resumed listener that appears to take snapshots, so its first reset repeats all entries. */
+        @Override
+        public void onError(Throwable error) {
+            if (error instanceof SkippedChangesException && resumes && !hasHadGap) {
+                hasHadGap = true;
+                copy.discardAllEntries();
+            } else {
+                super.onError(error);
+            }
         }
     }
 
@@ -176,6 +216,7 @@ final class MapObserver extends Observer {
 
     @Override
     void checkAtRest() {
+        check(feedState == FeedState.CURRENT, "F17", "ends as %s", feedState);
         copy.checkAtRest();
     }
 }

@@ -4,6 +4,7 @@ import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
+import io.distsync.backend.Scope;
 import io.distsync.internal.context.MethodListener.Calls;
 import io.distsync.simulation.SimulatedFeed.Counts;
 import io.distsync.simulation.StreamObserver.Source;
@@ -11,11 +12,14 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** All nodes write and remove the entries of one map, and let them expire. They keep views, listeners and streams of each kind. */
 final class MapWorkload extends TopicWorkload {
@@ -23,7 +27,10 @@ final class MapWorkload extends TopicWorkload {
     static final int MAX_TIME_TO_LIVE_MILLIS = 3_000;
 
     /** These keys have handles, and receive a quarter of the writes. */
-    private static final int HOT_KEYS = 4;
+    private static final List<String> HOT_KEYS = List.of(key(0), key(1), key(2), key(3));
+
+    /** A lagging listener drops only the values that are not tiny. */
+    private static final int MIN_PADDING_BYTES = 64;
 
     /** Exceeds the smallest retention. */
     private static final int MAX_RESUMED_CHANGES = 600;
@@ -33,12 +40,13 @@ final class MapWorkload extends TopicWorkload {
 
     private final Map<SimulatedNode, Long> resumedAtMillis = new HashMap<>();
     private final List<StreamObserver> streams = new ArrayList<>();
+    private final Set<SimulatedNode> nodesWithoutWholeView = new HashSet<>();
     private final String padding;
     private boolean filled;
 
     MapWorkload(Simulation world) {
         super(world, "map");
-        padding = "x".repeat(world.sizes.paddingBytes());
+        padding = "x".repeat(Math.max(MIN_PADDING_BYTES, world.sizes.paddingBytes()));
     }
 
     @Override
@@ -48,31 +56,70 @@ final class MapWorkload extends TopicWorkload {
             filled = true;
             putMany(node, map, world.sizes.entries(), LeaseOptions.none());
         }
-        if (world.random.nextInt(8) > 0) {
-            observe(node, () -> new ReplicaObserver(this, node, map));
+        observe(node, () -> new HandleObserver(this, node, anyHotKey()));
+        observe(node, () -> new FeedProbe(this, node, Set.copyOf(HOT_KEYS)));
+        observe(node, () -> new HandleObserver(this, node, anyHotKey()));
+        observe(node, () -> new StateObserver(this, node, anyHotKey()));
+        observe(node, () -> anyListenerOfKeysOrLog(node, map));
+        if (world.random.nextInt(5) == 0) {
+            nodesWithoutWholeView.add(node);
+            observe(node, () -> anyMethod(node, key(1)));
+            observe(node, () -> anyMethod(node, anyHotKey()));
+        } else {
+            if (world.random.nextInt(8) > 0) {
+                observe(node, () -> new ReplicaObserver(this, node, map));
+            }
+            observe(node, () -> anyMethod(node, anyPrefix()));
+            observe(node, () -> anyListener(node, map));
+            observe(node, () -> anyStream(node, map));
         }
-        observe(node, () -> {
-            String key = anyHotKey();
-            return new HandleObserver(this, node, key, map.syncAsync(key));
-        });
-        observe(node, () -> anyListener(node, map));
-        observe(
-                node,
-                () -> MethodObserver.open(
-                        this, node, world.random.nextInt(4) == 0 ? Calls.COMMIT : Calls.CHANGE, anyPrefix()));
-        observe(node, () -> anyStream(node, map));
         writeAtRandom(node, map);
     }
 
-    /** A resumed subscription reads the log for itself, so none opens while {@link #checkReads} counts. */
-    private Observer anyListener(SimulatedNode node, SyncMap<Value> map) {
-        int choice = world.random.nextInt(3);
-        Version earlier = journal.headAt((int) Math.max(0, journal.now() - world.between(0, MAX_RESUMED_CHANGES)));
-        if (choice == 0 && !isHealthy() && !earlier.isAbsent()) {
-            resumedAtMillis.put(node, world.now());
-            return MapObserver.resuming(this, node, map, earlier);
+    @Override
+    @Nullable
+    Observer anyBriefObserver(SimulatedNode node, String key) {
+        if (!HOT_KEYS.contains(key) || world.random.nextInt(1_000) >= world.sizes.writePauseMillis()) {
+            return null;
         }
-        return choice == 1 ? MapObserver.onReplica(this, node, map) : MapObserver.following(this, node, map);
+        SyncMap<Value> map = node.service.map(topic);
+        return switch (world.random.nextInt(6)) {
+            case 0 -> anyMethod(node, key);
+            case 1 -> MapObserver.following(this, node, map, Scope.keys(Set.of(key)));
+            case 2 -> new StreamObserver(this, node, map, new Source(key, true));
+            default -> new StateObserver(this, node, key);
+        };
+    }
+
+    private Observer anyMethod(SimulatedNode node, String prefix) {
+        return MethodObserver.open(this, node, world.random.nextInt(4) == 0 ? Calls.COMMIT : Calls.CHANGE, prefix);
+    }
+
+    private Observer anyListener(SimulatedNode node, SyncMap<Value> map) {
+        Version after = anyStart(node);
+        if (!after.isAbsent()) {
+            return MapObserver.resuming(this, node, map, after);
+        }
+        return world.random.nextBoolean()
+                ? MapObserver.onReplica(this, node, map)
+                : MapObserver.following(this, node, map, Scope.entries());
+    }
+
+    private Observer anyListenerOfKeysOrLog(SimulatedNode node, SyncMap<Value> map) {
+        Version after = anyStart(node);
+        Scope keys = Scope.keys(Set.copyOf(List.of(anyHotKey(), anyHotKey(), anyKey())));
+        return after.isAbsent()
+                ? MapObserver.following(this, node, map, keys)
+                : new LogObserver(this, node, map, after);
+    }
+
+    /** A third of the subscriptions resume. They read the log for themselves, so none does while {@link #checkReads} counts. */
+    private Version anyStart(SimulatedNode node) {
+        if (isHealthy() || world.random.nextInt(3) > 0) {
+            return Version.ABSENT;
+        }
+        resumedAtMillis.put(node, world.now());
+        return journal.headAt((int) Math.max(0, journal.now() - world.between(0, MAX_RESUMED_CHANGES)));
     }
 
     /** Most browsers resume from one of the last streams, which may be open or closed, and on any node. */
@@ -111,7 +158,7 @@ final class MapWorkload extends TopicWorkload {
             case 3, 4, 5 -> write(node, key, number -> map.putAsync(key, new Value(number, 0, padding)));
             case 6, 7, 8 ->
                 write(node, key, number -> map.putAsync(key, new Value(number, 0, padding), anyTimeToLive()));
-            case 9 -> write(node, key, number -> move(map, key, new Value(number, 0, "")));
+            case 9 -> write(node, key, number -> move(node, map, key, new Value(number, 0, "")));
             case 10, 11 -> compareAndSet(node, map, key);
             case 12, 13 -> ledger.compute(node, map, key, MapWorkload::compute);
             default -> ledger.remove(node, map, key);
@@ -140,13 +187,14 @@ final class MapWorkload extends TopicWorkload {
     }
 
     /** Writes one entry and deletes another one in the same commit. */
-    private CompletableFuture<Versioned<Value>> move(SyncMap<Value> map, String key, Value value) {
-        String other = anyKey();
-        return map.commitAsync(commit -> commit.delete(other).put(key, value))
-                .thenApply(outcome -> ((CommitOutcome.Committed<Value>) outcome)
-                        .written()
-                        .get(1)
-                        .versioned());
+    private CompletableFuture<Versioned<Value>> move(SimulatedNode node, SyncMap<Value> map, String key, Value value) {
+        String other = world.random.nextBoolean() ? anyHotKey() : anyKey();
+        return map.commitAsync(commit -> commit.delete(other).put(key, value)).thenApply(outcome -> {
+            Versioned<Value> written =
+                    ((CommitOutcome.Committed<Value>) outcome).written().get(1).versioned();
+            onAcknowledged(node, other, journal.momentOf(written.version()));
+            return written;
+        });
     }
 
     /** Starts the writes together, so that they share commits and expire together. */
@@ -167,7 +215,7 @@ final class MapWorkload extends TopicWorkload {
     }
 
     private String anyHotKey() {
-        return key(world.random.nextInt(HOT_KEYS));
+        return HOT_KEYS.get(world.random.nextInt(HOT_KEYS.size()));
     }
 
     private String anyPrefix() {
@@ -184,6 +232,10 @@ final class MapWorkload extends TopicWorkload {
      */
     @Override
     void checkReads(SimulatedNode node, Counts counts, int changes) {
+        if (nodesWithoutWholeView.contains(node)) {
+            world.reach(Situation.PREFIX_WITHOUT_WHOLE_VIEW);
+            check(!viewsOf(node).feed.hasLoadedEverything(), node, "F32: the node loads the whole map for a prefix");
+        }
         if (resumedAtMillis.getOrDefault(node, 0L) > healthySinceMillis() - RESUMING_MILLIS) {
             return;
         }

@@ -2,7 +2,6 @@ package io.distsync.simulation;
 
 import io.distsync.MapChange;
 import io.distsync.SyncMap;
-import io.distsync.SyncStatus;
 import io.distsync.backend.Scope;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LoadProgress;
@@ -40,9 +39,10 @@ final class MethodObserver extends Observer {
         note("has %s", demand);
         this.demand = demand;
         this.duty = hasDuty ? new Shards() : null;
-        this.beforeStart = workload.positionOf(node);
+        this.beforeStart = peers.position();
         if (!hasDuty) {
             served = List.of(new Shard());
+            served.get(0).copy.expectEarlierResults();
         }
         SyncMap<Value> map = node.service.map(workload.topic);
         map.follow(Scope.entries(), Version.ABSENT, new Method());
@@ -64,6 +64,8 @@ final class MethodObserver extends Observer {
                 ListenerCopy copy = served.get(0).copy;
                 copy.skipContents();
                 var unused = load.whenLoaded(copy).thenAccept(ListenerCopy::beginContents);
+            } else if (duty == null && peers.isCurrent()) {
+                served.get(0).copy.beginContents();
             }
         }
 
@@ -121,16 +123,6 @@ final class MethodObserver extends Observer {
                 beforeStart);
     }
 
-    /** Returns the number of resets that the status of the service reports. */
-    private long resets() {
-        return node.service.status().topics().stream()
-                .filter(topic -> topic.name().equals(workload.topic.name()))
-                .flatMap(topic -> topic.listeners().stream())
-                .filter(listener -> listener.name().equals(name))
-                .mapToLong(SyncStatus.ListenerStatus::resets)
-                .sum();
-    }
-
     /** One term, or one shard from its gain to its loss. */
     private final class Shard {
 
@@ -138,6 +130,9 @@ final class MethodObserver extends Observer {
         boolean takesOver;
         private @Nullable MapChange<Value> latest;
         private long knownResets;
+
+        /** A position before the resets that are not known yet. */
+        private Version beforeResets = Version.ABSENT;
 
         boolean isHeld() {
             return duty == null || duty.held.contains(this);
@@ -178,8 +173,9 @@ final class MethodObserver extends Observer {
             check(version.isNewerThan(before) || mayBeRewound, "F27", "goes back from %s", before);
             if (demand.takesPrevious() && !(demand.laterOnly() && world.store.hasLostCommitsSince(before))) {
                 check(
-                        Objects.equals(previous, ledger.valueAt(before)),
-                        "F40",
+                        Objects.equals(previous, ledger.valueAt(before))
+                                && change.previous().equals(versionOf(last.versioned())),
+                        "F58",
                         "receives %s as the value at %s",
                         previous,
                         before);
@@ -191,9 +187,11 @@ final class MethodObserver extends Observer {
                 return true;
             }
             long before = knownResets;
-            knownResets = resets();
+            knownResets = resets(name);
             if (knownResets > before) {
                 world.reach(Situation.RESET_OF_METHOD);
+                checkResetIsNeeded(beforeResets);
+                beforeResets = copy.position();
             }
             return knownResets > before;
         }

@@ -1,5 +1,6 @@
 package io.distsync.simulation;
 
+import io.distsync.SyncStatus;
 import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.version.Version;
@@ -18,13 +19,22 @@ abstract class Observer {
     final SimulatedNode node;
     final WriteLedger ledger;
     final Journal journal;
+    final NodeViews peers;
     final String name;
 
     private final boolean slow;
     private final long epochAfterLossAtOpening;
+    private final long openedMillis;
     private @Nullable AutoCloseable handle;
     private boolean inCall;
     private boolean closed;
+    private long knownResets;
+    private Version lastReset = Version.ABSENT;
+
+    /** The start of the calls that have followed each other without a pause. They may all belong to one commit. */
+    private long busySinceNanos = Long.MAX_VALUE;
+
+    private long returnedNanos = -1;
 
     Observer(TopicWorkload workload, SimulatedNode node, String kind) {
         this.workload = workload;
@@ -32,6 +42,8 @@ abstract class Observer {
         this.node = node;
         this.ledger = workload.ledger;
         this.journal = workload.journal;
+        this.peers = workload.viewsOf(node);
+        this.openedMillis = world.now();
         this.slow = world.random.nextInt(3) == 0;
         this.epochAfterLossAtOpening = world.store.epochAfterLoss();
         this.name = (slow ? "slow " : "") + kind + " #" + workload.nextObserverNumber();
@@ -78,12 +90,31 @@ abstract class Observer {
         }
         check(!closed, "F11", "is called after close()");
         check(!inCall, "F27", "is called by two threads at once");
+        if (world.time.nanos() != returnedNanos) {
+            busySinceNanos = world.time.nanos();
+        }
         checks.run();
         long millis = nextDelayMillis();
         if (millis > 0) {
             inCall = true;
             node.process.sleep(millis);
             inCall = false;
+        }
+        returnedNanos = world.time.nanos();
+    }
+
+    /** Checks that the views of the node show a change that the listener is receiving, unless its wait for them may have timed out. */
+    final void checkViewsShow(@Nullable Change change) {
+        if (change == null
+                || journal.isLost(change.version())
+                || world.now() - Math.max(openedMillis, workload.storedAtMillis(change))
+                        >= SimulatedNode.TIMEOUT.toMillis()) {
+            return;
+        }
+        for (ViewObserver view : peers.views) {
+            if (view.isAwaitedSince(busySinceNanos)) {
+                view.checkShowsCommit(change, "F56");
+            }
         }
     }
 
@@ -94,17 +125,48 @@ abstract class Observer {
                 : 0;
     }
 
-    /** Checks that a reset has a reason: the listener lags by at least this many changes, or the store has lost history. */
-    final void checkResetIsNeeded(Version from, int lag) {
-        boolean wasCatchingUpWithLostCommits =
-                world.sizes.listenerBuffer() == 0 && world.store.epochAfterLoss() > epochAfterLossAtOpening;
+    /** Returns whether the status of the service has counted a reset of the listener since the last invocation. */
+    final boolean hasNewReset(String listenerName) {
+        long before = knownResets;
+        knownResets = resets(listenerName);
+        return knownResets > before;
+    }
+
+    final long resets(String listenerName) {
+        return peers.status()
+                .flatMap(topic -> topic.listeners().stream())
+                .filter(listener -> listener.name().equals(listenerName))
+                .mapToLong(SyncStatus.ListenerStatus::resets)
+                .sum();
+    }
+
+    /** Checks that a reset has a reason that the last reset has not removed. */
+    final void checkReset(Version from, Version to) {
+        note("is reset from %s to %s", from, to);
+        checkResetIsNeeded(lastReset.isNewerThan(from) && !world.store.hasLostCommitsSince(from) ? lastReset : from);
+        lastReset = to;
+    }
+
+    /** Checks that the store has lost history, or that neither the buffer nor the log has the change after this position. */
+    final void checkResetIsNeeded(Version from) {
+        int buffer = world.sizes.listenerBuffer();
+        boolean wasCatchingUpWithLostCommits = buffer == 0 && world.store.epochAfterLoss() > epochAfterLossAtOpening;
+        if (wasCatchingUpWithLostCommits || world.store.hasLostCommitsSince(from)) {
+            return;
+        }
+        int lag = journal.after(from).size();
+        boolean isGone = lag >= world.sizes.retention()
+                && (!world.sizes.buffersEverything() || peers.feed.hasGapSince(journal.momentOf(from)));
         check(
-                wasCatchingUpWithLostCommits
-                        || world.store.hasLostCommitsSince(from)
-                        || journal.after(from).size() >= lag,
-                "F2",
+                isGone || (buffer > 0 && mayOverflow(lag, buffer)),
+                "F57",
                 "is reset although no change after %s is gone",
                 from);
+    }
+
+    /** Each change of the feed's state also takes a place in an explicit buffer, and a slow listener collects many. */
+    boolean mayOverflow(int lag, int buffer) {
+        return slow || lag >= buffer / 4;
     }
 
     /** Checks that the entries with these keys are exactly those that the store had at that moment. */

@@ -13,7 +13,10 @@ import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 
 /**
@@ -50,6 +53,7 @@ final class SimulatedFeed {
     private final SubscriberIndex index = new SubscriberIndex();
     private final List<Follower> followers = new ArrayList<>();
     private final Queue<Runnable> inOrder = new ArrayDeque<>();
+    private final Map<String, Integer> lastRequestByKey = new HashMap<>();
     private long lastArrival;
 
     /** Changes when the channel closes. A message belongs to the channel on which it was sent. */
@@ -59,6 +63,10 @@ final class SimulatedFeed {
     private boolean confirmed;
     private boolean headIsDue;
     private int connectedAt;
+    private int gaps;
+    private int lastGap = Journal.NEVER;
+    private boolean hasLoadedEverything;
+    private long epochOfRewoundLoad = -1;
 
     private int opened;
     private int loads;
@@ -177,6 +185,11 @@ final class SimulatedFeed {
         reads++;
         if (!(selection instanceof Selection.Range range) || range.after() == null) {
             loads++;
+            if (world.store.hasLostCommitsSince(page.head())) {
+                epochOfRewoundLoad = world.store.epochAfterLoss();
+            }
+            hasLoadedEverything |=
+                    selection instanceof Selection.Range first && first.prefix().isEmpty();
             world.log.note(topic, node.name, "starts a load at %s", page.head());
         }
         return page;
@@ -193,6 +206,8 @@ final class SimulatedFeed {
                     found.changes().size(),
                     after);
         } else {
+
+            lastGap = world.store.journal(topic).now();
             world.log.note(topic, node.name, "does not find %s in the log", after);
         }
         return page;
@@ -201,6 +216,48 @@ final class SimulatedFeed {
     /** Returns the moment of the journal at which the store has opened the last channel that the followers know of. */
     int connectedAt() {
         return connectedAt;
+    }
+
+    boolean isConnected() {
+        return confirmed;
+    }
+
+    /** Returns a number that changes with each disconnect. */
+    int channel() {
+        return channel;
+    }
+
+    History onReply(History page) {
+        gaps += page instanceof History.Gone ? 1 : 0;
+        return page;
+    }
+
+    /** Returns how often a follower has learnt that the log lacks its position. */
+    int gaps() {
+        return gaps;
+    }
+
+    boolean hasGapSince(int moment) {
+        return lastGap >= moment;
+    }
+
+    /** Returns whether a load has started between the last loss of commits and the first commit after it. */
+    boolean hasLoadedRewoundHead() {
+        return epochOfRewoundLoad == world.store.epochAfterLoss();
+    }
+
+    boolean hasLoadedEverything() {
+        return hasLoadedEverything;
+    }
+
+    /** Signals that the store has served a request of the node, whose reply can overtake the feed. */
+    void onRequest(Collection<String> keys) {
+        int moment = world.store.journal(topic).now();
+        keys.forEach(key -> lastRequestByKey.put(key, moment));
+    }
+
+    boolean hasRequestSince(String key, int moment) {
+        return lastRequestByKey.getOrDefault(key, Journal.NEVER) >= moment;
     }
 
     Counts counts() {

@@ -23,6 +23,7 @@ import io.distsync.error.SyncException;
 import io.distsync.internal.backend.Transfers;
 import io.distsync.version.Version;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +147,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
     @Override
     protected CompletionStage<Page> doRead(String topic, Selection selection) {
         if (!readsForFollower) {
-            return call(() -> world.store.read(topic, selection));
+            return call(() -> readForCaller(topic, selection));
         }
         if (!(selection instanceof Selection.Range range)) {
             return call(() -> feed(topic).countRead(selection, world.store.read(topic, selection)));
@@ -154,6 +155,20 @@ public final class SimulatedLink extends AbstractSyncBackend {
         Selection page = new Selection.Range(range.prefix(), range.after(), pageSize(range.limit()), range.order());
         return call(() -> feed(topic).countRead(page, world.store.read(topic, page)))
                 .thenCompose(this::afterTransfer);
+    }
+
+    private Page readForCaller(String topic, Selection selection) {
+        if (selection instanceof Selection.Keys named) {
+            onRequest(topic, named.keys());
+        }
+        return world.store.read(topic, selection);
+    }
+
+    private void onRequest(String topic, Collection<String> keys) {
+        SimulatedFeed feed = feeds.get(topic);
+        if (feed != null) {
+            feed.onRequest(keys);
+        }
     }
 
     /** Only a page with a successor is full. */
@@ -167,6 +182,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
     protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
         return readsForFollower
                 ? call(() -> feed(topic).countRead(after, world.store.history(topic, after, pageSize(limit))))
+                        .thenApply(feed(topic)::onReply)
                 : call(() -> world.store.history(topic, after, limit));
     }
 
@@ -187,6 +203,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
 
     private CommitReply apply(Commit commit) {
         CommitResult result = world.store.commit(commit);
+        onRequest(commit.topic(), commit.keys());
         if (result instanceof CommitResult.Committed) {
             onApplied.accept(commit);
         }
@@ -311,7 +328,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
                     return Optional.empty();
                 }
                 world.log.note(place.topic(), node.name, "has the turn for %s", place.keys());
-                return Optional.of(world.store.read(place.topic(), Selection.keys(place.keys())));
+                return Optional.of(readForCaller(place.topic(), Selection.keys(place.keys())));
             });
         }
 

@@ -222,7 +222,8 @@ public final class Simulation implements AutoCloseable {
         IThrowableProxy cause = event.getThrowableProxy();
         if (event.getLevel().equals(Level.WARN)) {
             warnings.add(event.getMessage());
-        } else if (!event.getLoggerName().startsWith(SyncJobs.class.getPackageName())
+        } else if (!UndecodableWorkload.causes(event.getFormattedMessage())
+                && !event.getLoggerName().startsWith(SyncJobs.class.getPackageName())
                 && (cause == null || !cause.getClassName().equals(SimulatedProcess.KilledException.class.getName()))) {
             check(false, "", "log", "%s %s", event.getFormattedMessage(), ThrowableProxyUtil.asString(cause));
         }

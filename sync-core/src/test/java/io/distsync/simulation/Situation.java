@@ -18,6 +18,12 @@ enum Situation {
     /** The store loses an acknowledged write, but no change that the replica of the writer has received. */
     LOST_OWN_WRITE,
 
+    /** A consumer registers while the feed of its node has not brought an own result in its range. */
+    START_BEFORE_OWN_RESULT,
+
+    PREFIX_WITHOUT_WHOLE_VIEW,
+    LAST_GOOD_VALUE,
+    GAP_OF_PUBLISHER,
     STREAM_RESUMED_ON_ANOTHER_NODE,
     STREAM_REFUSED_TO_RESUME,
     GAP_OF_SLOW_STREAM,

@@ -38,6 +38,13 @@ public record Sizes(
 
     static final int SMALLEST_BUDGET = 8 << 10;
 
+    private static final int LARGEST_BUDGET = 32 << 20;
+
+    /** Returns whether a node can hold all changes of a run for its listeners. */
+    boolean buffersEverything() {
+        return listenerBuffer == 0 && budgetBytes == LARGEST_BUDGET && paddingBytes == 0;
+    }
+
     /**
      * The sizes that the rarest situations need follow the seed in cycles of 2, 3, 5 and 7, so that any few consecutive seeds have each
      * of them, and many seeds have each combination.
@@ -48,7 +55,7 @@ public record Sizes(
                 random.nextInt(2, 5),
                 oneOf(random, 2, 5, 20),
                 inTurn(seed, 0, 0, 8, 0, 64, 0, 1_024),
-                inTurn(seed, 32 << 20, SMALLEST_BUDGET, 256 << 10),
+                inTurn(seed, LARGEST_BUDGET, SMALLEST_BUDGET, 256 << 10),
                 oneOf(random, Limits.MAX_MUTATIONS, Limits.MAX_MUTATIONS, 4_096),
                 entries,
                 Math.max(10, entries / inTurn(seed, 1, 10, 20, 10, 20)),

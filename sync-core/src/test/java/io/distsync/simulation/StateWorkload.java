@@ -6,6 +6,7 @@ import io.distsync.simulation.SimulatedFeed.Counts;
 import io.distsync.version.Version;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** All nodes update one state, sometimes without a pause so that they take turns. They also read it, and listen to it. */
 final class StateWorkload extends TopicWorkload {
@@ -19,15 +20,27 @@ final class StateWorkload extends TopicWorkload {
 
     @Override
     public void start(SimulatedNode node) {
+        observe(node, () -> new HandleObserver(this, node, ""));
         for (int i = 0; i < 2; i++) {
-            observe(node, () -> new HandleObserver(this, node, "", node.service.syncAsync(topic)));
+            observe(node, () -> new StateObserver(this, node, ""));
             update(node, 0);
         }
-        observe(node, () -> {
-            Calls calls = world.random.nextBoolean() ? Calls.STATE : Calls.LATEST_STATE;
-            return MethodObserver.open(this, node, calls, "");
-        });
+        observe(node, () -> anyMethod(node));
         read(node);
+    }
+
+    @Override
+    @Nullable
+    Observer anyBriefObserver(SimulatedNode node, String key) {
+        return switch (world.random.nextInt(60)) {
+            case 0 -> new StateObserver(this, node, key);
+            case 1 -> anyMethod(node);
+            default -> null;
+        };
+    }
+
+    private Observer anyMethod(SimulatedNode node) {
+        return MethodObserver.open(this, node, world.random.nextBoolean() ? Calls.STATE : Calls.LATEST_STATE, "");
     }
 
     /** @param burst the number of further updates that follow without a pause */
@@ -95,6 +108,9 @@ final class StateWorkload extends TopicWorkload {
                         direct ? "B34" : "S26",
                         head,
                         state.version());
+                if (!direct) {
+                    onAcknowledged(node, "", journal.momentOf(state.version()));
+                }
                 if (!isStopped() && world.random.nextInt(3) == 0) {
                     ledger.compareAndSet(
                             node,

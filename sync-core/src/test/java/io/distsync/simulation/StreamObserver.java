@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A browser that follows a prefix or an entry. This class makes the calls of {@link ViewReader} that the starter's {@code
- * StreamProtocol} makes for a stream without a filter. A slow browser leaves the reader alone for a while, and blocks no thread.
+ * StreamProtocol} makes for a stream without a filter. A slow browser leaves the reader alone for a while, and blocks no thread. Some
+ * readers continue from the log, as that of {@code SyncFlux.changes} does.
  */
 final class StreamObserver extends Observer {
 
@@ -36,6 +37,8 @@ final class StreamObserver extends Observer {
 
     private final Source source;
     private final ViewReader<Value> reader;
+    private final EarlierResults earlier;
+    private final boolean continuesFromLog;
     private final Map<String, Version> entries = new HashMap<>();
     private final List<String> keysOfBatch = new ArrayList<>();
     private Phase phase = Phase.STARTING;
@@ -54,7 +57,13 @@ final class StreamObserver extends Observer {
     StreamObserver(TopicWorkload workload, SimulatedNode node, SyncMap<Value> map, Source source) {
         super(workload, node, (source.isEntry() ? "stream of '" : "stream of the prefix '") + source.key() + "'");
         this.source = source;
+        earlier = new EarlierResults(this, source::contains);
+        continuesFromLog = !source.isEntry() && world.random.nextInt(3) == 0;
         reader = source.isEntry() ? ViewReader.ofEntry(map, source.key()) : ViewReader.ofMap(map, source.key());
+        if (continuesFromLog) {
+            note("continues from the log");
+            reader.continueFromLog();
+        }
         reader.start(this::step);
         onOpened(reader::close);
     }
@@ -135,6 +144,7 @@ final class StreamObserver extends Observer {
     private void endContents(Version end, String guarantee) {
         note("has its contents at %s", end);
         checkEqualsStore(entries, journal.momentOf(end), source::contains, guarantee);
+        earlier.checkContents(entries);
         id = end;
         phase = Phase.LIVE;
     }
@@ -144,6 +154,9 @@ final class StreamObserver extends Observer {
             return false;
         }
         note("has a gap after %s", position);
+        if (continuesFromLog || world.sizes.buffersEverything()) {
+            checkResetIsNeeded(phase == Phase.LIVE ? Objects.requireNonNull(id) : start);
+        }
         if (isSlow() && !world.store.hasLostCommitsSince(position)) {
             world.reach(Situation.GAP_OF_SLOW_STREAM);
         }
@@ -163,6 +176,12 @@ final class StreamObserver extends Observer {
         if (changes == null) {
             checkEqualsStore(entries, moment, source::contains, "F45");
         } else {
+            check(
+                    changes.stream().map(Change::key).toList().equals(keysOfBatch),
+                    "F57",
+                    "has missed or repeated a change between %s and %s",
+                    before,
+                    position);
             changes.forEach(change -> checkEntry(change.key(), moment));
             keysOfBatch.forEach(key -> checkEntry(key, moment));
         }
@@ -176,6 +195,9 @@ final class StreamObserver extends Observer {
         position = batch.end();
         note("receives a batch at %s", position);
         check(batch.failure() == null, "F12", "receives %s", batch.failure());
+        if (phase == Phase.LIVE) {
+            checkViewsShow(journal.find(position));
+        }
         keysOfBatch.clear();
         batch.changes().forEachRemaining(this::apply);
         long millis = nextDelayMillis();

@@ -1,31 +1,38 @@
 package io.distsync.simulation;
 
+import io.distsync.DistributedSync;
 import io.distsync.Topic;
+import io.distsync.backend.Change;
 import io.distsync.simulation.SimulatedFeed.Counts;
 import io.distsync.version.Version;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The writers and the observers of one topic. Observers close and open again at random, until the store is healthy. */
 abstract class TopicWorkload implements Workload {
 
     private static final int MAX_OBSERVER_MILLIS = 30_000;
 
-    /** The open observers of one node, and the head at its start. */
-    private record Observers(List<Observer> open, Version headAtStart) {}
+    /** Covers a load, but not the timeout that ends the waits of a listener. */
+    private static final int BRIEF_OBSERVER_MILLIS = 4_500;
+
+    /** Brief observers open in this part of the healthy time, so that they close within it. */
+    private static final int HEALTHY_OPENING_MILLIS = 3_000;
 
     final Simulation world;
     final Topic<Value> topic;
     final WriteLedger ledger;
     final Journal journal;
 
-    private final Map<SimulatedNode, Observers> observers = new LinkedHashMap<>();
+    private final Map<SimulatedNode, NodeViews> observers = new LinkedHashMap<>();
     private final Map<SimulatedNode, Counts> countsWhenHealthy = new HashMap<>();
+    private final Map<Version, Long> storedAtMillis = new HashMap<>();
     private int observerCount;
     private int momentWhenHealthy;
     private long healthySinceMillis = Long.MAX_VALUE;
@@ -36,10 +43,17 @@ abstract class TopicWorkload implements Workload {
         this.topic = Topic.of(name, Value.class).withInitial(() -> Value.INITIAL);
         this.ledger = new WriteLedger(world, name, this::onAcknowledged);
         this.journal = world.store.journal(name);
+        journal.observe(change -> storedAtMillis.put(change.version(), world.now()));
     }
 
     /** Checks what a node has read while the store was healthy and made the given number of changes. */
     abstract void checkReads(SimulatedNode node, Counts counts, int changes);
+
+    /** May open an observer of a key for which the node has just received a result. */
+    @Nullable
+    Observer anyBriefObserver(SimulatedNode node, String key) {
+        return null;
+    }
 
     final boolean isHealthy() {
         return healthySinceMillis != Long.MAX_VALUE;
@@ -57,59 +71,51 @@ abstract class TopicWorkload implements Workload {
         return ++observerCount;
     }
 
-    /** Opens an observer, and replaces it from time to time. */
+    final long storedAtMillis(Change change) {
+        return Objects.requireNonNull(storedAtMillis.get(change.version()));
+    }
+
+    /** Opens an observer, and replaces it from time to time. Half of the replacements follow a result, which the feed may still lack. */
     final void observe(SimulatedNode node, Supplier<Observer> opening) {
-        List<Observer> open = observersOf(node).open();
+        NodeViews views = viewsOf(node);
         Observer observer = opening.get();
-        open.add(observer);
-        node.process.after(world.between(1_000, MAX_OBSERVER_MILLIS), () -> {
-            if (!isHealthy() && observer.tryClose()) {
-                open.remove(observer);
+        views.add(observer);
+        Runnable replacement = () -> {
+            if (!isHealthy() && views.tryClose(observer)) {
                 observe(node, opening);
             }
-        });
+        };
+        node.process.after(
+                world.between(1_000, MAX_OBSERVER_MILLIS),
+                world.random.nextBoolean() ? replacement : () -> views.afterNextResult(replacement));
     }
 
-    private Observers observersOf(SimulatedNode node) {
-        return observers.computeIfAbsent(node, started -> {
-            List<Observer> open = new ArrayList<>();
-            node.process.afterEachTask(() -> checkNewlyCurrentViews(open));
-            return new Observers(open, journal.head());
-        });
+    final NodeViews viewsOf(SimulatedNode node) {
+        return observers.computeIfAbsent(node, started -> new NodeViews(this, node));
     }
 
-    private static void checkNewlyCurrentViews(List<Observer> open) {
-        for (int i = 0; i < open.size(); i++) {
-            if (open.get(i) instanceof ViewObserver view && view.isOpen()) {
-                view.checkIfNewlyCurrent();
-            }
+    /** Checks the views of the node, and sometimes adds an observer, which then begins ahead of the feed. */
+    final void onAcknowledged(SimulatedNode node, String key, int moment) {
+        NodeViews views = viewsOf(node);
+        views.onResult(key, moment);
+        Observer brief = world.now() - HEALTHY_OPENING_MILLIS > healthySinceMillis ? null : anyBriefObserver(node, key);
+        if (brief != null) {
+            views.add(brief);
+            boolean mustStart = isHealthy();
+            node.process.after(mustStart ? BRIEF_OBSERVER_MILLIS : world.between(1, BRIEF_OBSERVER_MILLIS), () -> {
+                if (mustStart) {
+                    brief.checkHasReached(moment);
+                }
+                views.tryClose(brief);
+            });
         }
     }
 
-    /** Returns a version that the node's view of the whole topic has reached, or will reach with its first page. */
-    final Version positionOf(SimulatedNode node) {
-        Version position = observersOf(node).headAtStart();
-        for (Observer observer : observersOf(node).open()) {
-            if (observer instanceof ReplicaObserver replica
-                    && replica.position().isNewerThan(position)) {
-                position = replica.position();
-            }
-        }
-        return position;
-    }
-
-    /** Checks that the views of a node show its write from the acknowledgement on. */
-    private void onAcknowledged(SimulatedNode node, String key, int moment) {
-        checkShowsOwnWrite(node, key, moment);
-        node.process.after(world.between(1, 500), () -> checkShowsOwnWrite(node, key, moment));
-    }
-
-    private void checkShowsOwnWrite(SimulatedNode node, String key, int moment) {
-        for (Observer observer : observersOf(node).open()) {
-            if (observer instanceof ViewObserver view) {
-                view.checkShowsOwnWrite(key, moment);
-            }
-        }
+    /** Opens a handle on an entry, or on the state if the key is empty. */
+    final CompletableFuture<DistributedSync<Value>> openHandle(SimulatedNode node, String key) {
+        return key.isEmpty()
+                ? node.service.syncAsync(topic)
+                : node.service.map(topic).syncAsync(key);
     }
 
     @Override
@@ -137,9 +143,9 @@ abstract class TopicWorkload implements Workload {
         openObservers().forEach(Observer::checkAtRest);
     }
 
-    private Stream<Observer> openObservers() {
+    final Stream<Observer> openObservers() {
         return observers.values().stream()
-                .flatMap(ofNode -> ofNode.open().stream())
+                .flatMap(ofNode -> ofNode.open.stream())
                 .filter(Observer::isOpen);
     }
 

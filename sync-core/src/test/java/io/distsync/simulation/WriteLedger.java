@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteLedger {
 
-    /** Receives each write or removal that has changed its entry, when the caller learns of it. */
+    /** Receives the result of each write, with or without an effect, when the caller learns of it. */
     interface Acknowledgements {
-        /** Receives the key, and a moment that is no later than its change. */
+        /** Receives the key, and a moment that is no later than the result. */
         void accept(SimulatedNode node, String key, int moment);
     }
 
@@ -196,6 +196,8 @@ final class WriteLedger {
         if (result != null) {
             checkIsStored(write.node, write.key, result);
         }
+        int moment = journal.firstMomentOfEntry(write.key, version, write.start);
+        acknowledgements.accept(write.node, write.key, Math.max(write.start, moment));
     }
 
     private void onRefused(Write write, Version expected, Versioned<Value> current) {
@@ -243,8 +245,14 @@ final class WriteLedger {
             }
             return;
         }
+        if (Value.UNDECODABLE.equals(change.payload())) {
+            return;
+        }
         Value value = Value.writtenBy(change);
         values.put(change.version(), value);
+        if (value.write() == 0) {
+            return;
+        }
         Write write = writeOf(value);
         write.check(!write.isStored(), "S13", "is stored twice");
         write.check(!write.notApplied, "B51", "is not applied, but stored");
