@@ -86,12 +86,8 @@ final class Cell<T> implements Tree.Keyed {
         try {
             return SMALL_VALUE_BYTES + payload.bytes().length;
         } catch (RuntimeException notEncodable) {
-            return weigh(value);
+            return Weight.of(value);
         }
-    }
-
-    private static int weigh(@Nullable Object value) {
-        return (int) Math.min(Integer.MAX_VALUE, Weight.of(value));
     }
 
     @Override
@@ -120,7 +116,7 @@ final class Cell<T> implements Tree.Keyed {
     /** Returns the value for the status of a topic, which decodes a mutable value only on request. */
     @Nullable
     Object forStatus() {
-        return shared.value() != null || copies == null ? shared.value() : new DeferredValue(copies::get);
+        return copies == null || shared.value() != null ? shared.value() : new DeferredValue(copies::get);
     }
 
     /** Saves the value for {@link #original}, before a listener can change one of its shared collections. */
@@ -160,7 +156,7 @@ final class Cell<T> implements Tree.Keyed {
     private int valueBytes() {
         int bytes = valueBytes;
         if (bytes == UNWEIGHED) {
-            bytes = Math.max(weigh(shared.value()), encodedBytes);
+            bytes = Math.max(Weight.of(shared.value()), encodedBytes);
             valueBytes = bytes;
         }
         return bytes;

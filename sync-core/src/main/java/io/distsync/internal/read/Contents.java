@@ -120,10 +120,8 @@ record Contents<T>(Cell<T> state, Tree<Cell<T>> entries, Tree<Failure> undecodab
         for (Cell<T> cell : cells(range)) {
             Cell<T> last = earlier.get(cell.key());
             if (last == null || !last.version().equals(cell.version())) {
-                changes.add(
-                        last == null
-                                ? Delta.adding(cell)
-                                : new Delta<>(cell, last.version(), Change.Cause.WRITE, last));
+                Version previous = last == null ? Version.ABSENT : last.version();
+                changes.add(new Delta<>(cell, previous, Change.Cause.WRITE, last));
             }
         }
         Version inferred =

@@ -148,21 +148,19 @@ final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
             }
             view.isUseChecked = true;
             BooleanSupplier hasState = () -> !view.state().version().isAbsent();
-            var unused = view.group
-                    .when(() -> view.hasEnded()
-                            || hasState.getAsBoolean()
-                            || !view.contents().entries().isEmpty())
-                    .thenRun(() -> {
-                        if (!view.hasEnded() && !hasState.getAsBoolean()) {
-                            LogEvent.STATE_LISTENER_ON_MAP
-                                    .on(log)
-                                    .log(
-                                            "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
-                                                    + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
-                                            view.format.givenName(),
-                                            listener);
-                        }
-                    });
+            BooleanSupplier hasEntries = () -> !view.contents().entries().isEmpty();
+            var known = view.group.when(() -> view.hasEnded() || hasState.getAsBoolean() || hasEntries.getAsBoolean());
+            var unused = known.thenRun(() -> {
+                if (!view.hasEnded() && !hasState.getAsBoolean()) {
+                    LogEvent.STATE_LISTENER_ON_MAP
+                            .on(log)
+                            .log(
+                                    "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
+                                            + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
+                                    view.format.givenName(),
+                                    listener);
+                }
+            });
         }
     }
 

@@ -18,7 +18,7 @@ record Delta<T>(
         Cell<T> cell,
         Version previous,
         Change.Cause cause,
-        @Nullable Cell<T> replaced) {
+        @Nullable Cell<T> replaced) implements Tree.Keyed {
 
     /** Returns the write of an entry that is new to the consumer. */
     static <T> Delta<T> adding(Cell<T> cell) {
@@ -30,7 +30,8 @@ record Delta<T>(
         return last == replaced ? this : new Delta<>(cell, previous, cause, last);
     }
 
-    String key() {
+    @Override
+    public String key() {
         return cell.key();
     }
 

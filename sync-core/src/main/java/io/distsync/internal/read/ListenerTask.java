@@ -6,7 +6,6 @@ import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.internal.context.CallWatch;
-import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
@@ -28,7 +27,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
 
     private final String topic;
     private final String name;
-    private final FirstLoad load;
+
     private final SyncMetrics metrics;
     private final SyncTracing tracing;
     private final CallWatch watch;
@@ -44,7 +43,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         this.cursor = new ViewCursor<>(view, range, pace, keep, this::wake);
         this.topic = view.format.givenName();
         this.name = name;
-        this.load = view.firstLoad;
+
         this.metrics = view.context.metrics();
         this.tracing = view.context.tracing();
         this.watch = new CallWatch(view.format, view.context, name, cursor::lag);
@@ -81,18 +80,13 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     }
 
     @Override
-    public final boolean isBusy() {
-        return hasWork();
-    }
-
-    @Override
     public final boolean isOpen() {
         return !isClosed();
     }
 
     @Override
     public final long steps() {
-        return load.steps() + delivered + failed;
+        return cursor.view.firstLoad.steps() + delivered + failed;
     }
 
     /** Calls the listener in the tracing context of the change's headers; see {@link SyncTracing#deliver}. */

@@ -5,7 +5,6 @@ import io.distsync.MapListener;
 import io.distsync.SyncTracing;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.internal.context.MethodListener;
-import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,8 +44,8 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     }
 
     /** A listener that appears to take snapshots holds no keys of a whole map. If it is a wrapper, it learns of a gap as an error. */
-    void resumeAt(Version after) {
-        cursor.resumeAt(after);
+    void resume() {
+        cursor.resume();
         if (takesSnapshots && cursor.range.isPrefix()) {
             cursor.keepNothing();
         }

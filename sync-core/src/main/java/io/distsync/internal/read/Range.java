@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys of a view or a consumer.
@@ -43,13 +43,12 @@ record Range(String prefix, Set<String> keys) {
 
     /** Returns a new list of the values in this range. */
     <V extends Tree.Keyed> List<V> of(Tree<V> tree) {
-        return isPrefix()
-                ? tree.list(prefix)
-                : keys.stream()
-                        .sorted()
-                        .map(tree::get)
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.toCollection(ArrayList::new));
+        Stream<V> single = keys.stream().sorted().map(tree::get).filter(Objects::nonNull);
+        return isPrefix() ? tree.list(prefix) : new ArrayList<>(single.toList());
+    }
+
+    <V extends Tree.Keyed> List<V> of(List<V> values) {
+        return values.stream().filter(value -> contains(value.key())).toList();
     }
 
     boolean intersects(Tree<?> tree) {

@@ -103,10 +103,8 @@ abstract class Route<T> implements View.Starter<T> {
     public final void start(List<Step<T>> first) {
         Step.Gap<T> gap = view.lastGap();
         if (firstPosition != null && view.firstLoad.refusal() == null) {
-            pending.add(
-                    gap != null && pace == Pace.LATEST_STATE
-                            ? gap
-                            : new Step.Gap<>(position, view.position(), ResetCause.OVERFLOW));
+            Step.Gap<T> overflow = new Step.Gap<>(position, view.position(), ResetCause.OVERFLOW);
+            pending.add(gap != null && pace == Pace.LATEST_STATE ? gap : overflow);
         } else if (gap != null && gap != lastGap && !pace.startsAfterLoad()) {
             pending.add(gap);
         }
@@ -235,7 +233,7 @@ abstract class Route<T> implements View.Starter<T> {
 
     private boolean fetchFromLog(LogReplay running) {
         List<Change> commit = running.poll();
-        if (running.hasFailed() || (commit != null && bypasses(Commits.end(commit), endOfSnapshot))) {
+        if (running.hasFailed() || (commit != null && bypassesSnapshot(Commits.end(commit)))) {
             restart();
         } else if (commit != null) {
             CellDecoder<T> decoder = new CellDecoder<>(view.format, range);
@@ -254,20 +252,19 @@ abstract class Route<T> implements View.Starter<T> {
         return true;
     }
 
-    /** Returns whether a move takes the consumer past a position without meeting it, which shows that the store has lost it. */
-    private boolean bypasses(Version next, Version goal) {
-        return !Commits.hasReached(position, goal) && Commits.hasReached(next, goal) && next.link() != goal.link();
+    /** Returns whether a move passes the end of the snapshot without meeting it, which shows that the store has lost it. */
+    private boolean bypassesSnapshot(Version next) {
+        return !hasPassedSnapshot() && Commits.hasReached(next, endOfSnapshot) && next.link() != endOfSnapshot.link();
+    }
+
+    final boolean hasPassedSnapshot() {
+        return Commits.hasReached(position, endOfSnapshot);
     }
 
     private boolean fetchLatest() {
-        if (!isInHistoryOfView()) {
-            restart();
-            return true;
-        }
-
         synchronized (view.group) {
             if (!isInHistoryOfView()) {
-                return true;
+                restart(); // A shared view never subscribes again, so the lock does no harm.
             } else if (latestFailure != buffer().newestFailure()) {
                 latestFailure = buffer().newestFailure();
                 pending.add(latestFailure);
@@ -322,10 +319,7 @@ abstract class Route<T> implements View.Starter<T> {
     long lag() {
         if (pace == Pace.LATEST_STATE) {
             synchronized (view.group) {
-                return buffer == null
-                                || (latestChange == buffer.newestChange() && latestFailure == buffer.newestFailure())
-                        ? 0
-                        : 1;
+                return buffer == null || latestChange == buffer.newestChange() ? 0 : 1;
             }
         }
         LogReplay running = replay;

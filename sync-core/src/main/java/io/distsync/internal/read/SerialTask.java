@@ -54,7 +54,7 @@ abstract class SerialTask implements Subscription {
     }
 
     /** Returns whether a step is running or due. */
-    final boolean hasWork() {
+    public final boolean isBusy() {
         return (awake.get() && !closed) || running.isLocked();
     }
 

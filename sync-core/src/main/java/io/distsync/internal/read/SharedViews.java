@@ -1,6 +1,7 @@
 package io.distsync.internal.read;
 
 import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
 import io.distsync.backend.Payload;
 import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.context.CachedEntry;
@@ -137,8 +138,9 @@ final class SharedViews<T> implements LocalView {
         Set<SharedView<T>> changed = new LinkedHashSet<>(2);
         synchronized (group) {
             found.absentKeys().forEach(key -> confirm(key, Version.ABSENT, null, found.head(), changed));
-            found.entries()
-                    .forEach(entry -> confirm(entry.key(), entry.version(), entry.payload(), entry.version(), changed));
+            for (Entry entry : found.entries()) {
+                confirm(entry.key(), entry.version(), entry.payload(), entry.version(), changed);
+            }
             for (Change change : outcomes) {
                 if (change != null) {
                     confirm(change.key(), change.version(), change.payload(), change.version(), changed);

@@ -37,16 +37,7 @@ sealed interface Step<T> {
         }
 
         Commit<T> within(Range range) {
-            return new Commit<>(
-                    changes.stream()
-                            .filter(change -> range.contains(change.key()))
-                            .toList(),
-                    failures.stream()
-                            .filter(failure -> range.contains(failure.key()))
-                            .toList(),
-                    headers,
-                    end,
-                    result);
+            return new Commit<>(range.of(changes), range.of(failures), headers, end, result);
         }
 
         boolean isEmpty() {

@@ -169,7 +169,7 @@ public final class TopicViews<T> {
     private ViewCursor<T> listen(ViewHandle<T, ?> handle, MapListener<T> listener, Version after) {
         MapListenerTask<T> task = new MapListenerTask<>(handle.view, listener);
         if (!after.isAbsent()) {
-            task.resumeAt(after);
+            task.resume();
         }
         var unused = handle.listen(task);
         if (listener instanceof FirstLoad.NonBlockingListener own) {

@@ -134,7 +134,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     /** Ends the subscription if the view has no contents with which it could reset a consumer. The caller then subscribes again. */
     final boolean prepareReload() {
         synchronized (group) {
-            if (hasContents || isLoading() || ended || !hasSnapshots()) {
+            if (isShared() || hasContents || isLoading() || ended || !hasSnapshots()) {
                 return false;
             }
         }
@@ -447,7 +447,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     /** Returns whether the view has received its changes up to a position. The feed does not pass it those of other keys. */
     final boolean hasReached(Version goal) {
         return Commits.hasReached(position, goal)
-                || (phase == Phase.JOINED && !range.isPrefix() && Commits.hasReached(group.position(), goal));
+                || (phase == Phase.JOINED && !range.isPrefix() && group.hasReached(goal));
     }
 
     /** Returns whether no view can be behind this one. This method needs no lock. */
@@ -457,11 +457,10 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
 
     /** Returns whether a consumer may move to a position without running ahead of another view. */
     final boolean mayDeliver(Version end) {
-        if (isInStep() || feedState == FeedState.STALE || group.sharedViews() == (isShared() ? 1 : 0)) {
+        if (isInStep() || feedState == FeedState.STALE || !group.hasOthersThan(this)) {
             return true;
         }
-        return group.lagging() == 0
-                && (Commits.hasReached(group.position(), end) || Commits.hasReached(group.position(), position));
+        return group.lagging() == 0 && (group.hasReached(end) || group.hasReached(position));
     }
 
     final Contents<T> contents() {

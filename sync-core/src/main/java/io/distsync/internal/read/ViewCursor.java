@@ -1,7 +1,6 @@
 package io.distsync.internal.read;
 
 import io.distsync.backend.FeedState;
-import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,10 +29,7 @@ final class ViewCursor<T> extends Route<T> {
     private Contents<T> contents;
     private boolean isStripped = true;
     private boolean hasOwnTree;
-    private Version position = Version.ABSENT;
-
-    /** The end of the load whose entries a private view still keeps. */
-    private @Nullable Version endOfLoad;
+    private boolean viewKeepsLoad; // A private view does so until its consumer has passed the load.
 
     /** The entries of a resumed consumer at a position that it is going to pass. */
     private volatile Step.@Nullable Snapshot<T> offered;
@@ -51,9 +47,8 @@ final class ViewCursor<T> extends Route<T> {
         this.contents = view.empty;
     }
 
-    /** Declares that the consumer has the entries at a position. It may have any key of a key scope, in any version. */
-    void resumeAt(Version after) {
-        position = after;
+    /** Declares that the consumer has the entries at its start. It may have any key of a key scope, in any version. */
+    void resume() {
         knowsAllEntries = !range.isPrefix();
         range.keys().forEach(key -> contents = contents.with(Cell.withoutValue(key, Version.ABSENT)));
     }
@@ -96,10 +91,10 @@ final class ViewCursor<T> extends Route<T> {
                 reportedState = state;
                 return new Step.State<>(state);
             }
-            if (endOfLoad != null && heldBack == null && Commits.hasReached(position, endOfLoad) && !isBehindBuffer()) {
+            if (viewKeepsLoad && heldBack == null && hasPassedSnapshot() && !isBehindBuffer()) {
                 releaseLoad();
             }
-            Step<T> step = heldBack == null ? next() : heldBack;
+            Step<T> step = heldBack == null ? nextAfterOffer() : heldBack;
             if (step == null) {
                 adoptContentsOfView();
                 return null;
@@ -108,7 +103,7 @@ final class ViewCursor<T> extends Route<T> {
             if (heldBack != null) {
                 return null;
             }
-            acceptOffer();
+
             if (step instanceof Step.Commit<T> commit) {
                 return take(filters ? commit.within(range) : commit);
             } else if (step instanceof Step.Snapshot<T> snapshot) {
@@ -141,17 +136,14 @@ final class ViewCursor<T> extends Route<T> {
     }
 
     private Step.Commit<T> take(Step.Commit<T> commit) {
-        position = commit.end();
-        if (keep == Keep.NOTHING
-                && commit.failures().isEmpty()
-                && contents.undecodable().isEmpty()) {
+        boolean lacksValues = !contents.undecodable().isEmpty();
+        if (keep == Keep.NOTHING && !lacksValues && commit.failures().isEmpty()) {
             return commit;
         }
         synchronized (this) {
             Step.Commit<T> taken = keep == Keep.VALUES ? withPreviousValues(commit) : commit;
-            Contents<T> result = keep == Keep.NOTHING || commit.result() == null
-                    ? null
-                    : commit.result().get();
+            var ofView = commit.result();
+            Contents<T> result = keep == Keep.NOTHING || ofView == null ? null : ofView.get();
             contents = result == null ? commit.applyTo(contents, keep) : result;
             hasOwnTree = result == null;
             isStripped &= hasOwnTree;
@@ -174,28 +166,27 @@ final class ViewCursor<T> extends Route<T> {
         Contents<T> from = contents;
         Contents<T> all = snapshot.contents().keeping(from, snapshot.unknownKeys());
         Contents<T> to = pace.isForState() ? all.withoutEntries() : all;
-        contents = to;
-        position = snapshot.position();
-        endOfLoad = view.isShared() ? null : snapshot.end();
+        contents = keep == Keep.NOTHING ? view.empty.withUndecodable(to.undecodable()) : to;
+        viewKeepsLoad = !view.isShared();
         isStripped = false;
         knowsAllEntries = true;
         offered = null;
-        if (keep == Keep.NOTHING) {
-            keepNothing();
-        }
+
         return new Step.Jump<>(
-                from, to, position, pace.isForState() && snapshot.pages() != null ? List.of() : snapshot.pages());
+                from, to, position(), pace.isForState() && snapshot.pages() != null ? List.of() : snapshot.pages());
     }
 
-    private void acceptOffer() {
+    /** Reads the offer second, because the view makes it before it appends the next step. */
+    private @Nullable Step<T> nextAfterOffer() {
+        Version before = position();
+        Step<T> step = next();
         Step.Snapshot<T> entries = offered;
-        if (entries != null && entries.position().link() == position.link()) {
-            synchronized (this) {
-                contents = entries.contents();
-            }
+        if (entries != null && entries.position().link() == before.link()) {
+            keepVersionsOf(entries.contents());
             knowsAllEntries = true;
             offered = null;
         }
+        return step;
     }
 
     private void adoptContentsOfView() {
@@ -213,7 +204,7 @@ final class ViewCursor<T> extends Route<T> {
     }
 
     private void releaseLoad() {
-        endOfLoad = null;
+        viewKeepsLoad = false;
         synchronized (view.group) {
             if (!isBehindBuffer()) {
                 view.dropEntries();
@@ -230,18 +221,15 @@ final class ViewCursor<T> extends Route<T> {
 
     @Override
     public synchronized void shed(IdentityHashMap<Object, Object> results) {
-        if (!holdsOldContents() || contents.entries().isEmpty()) {
-            return;
-        }
-        if (pace == Pace.BUFFERED_COMMITS) {
-            keepNothing();
-        } else {
+        if (holdsOldContents() && !contents.entries().isEmpty()) {
             strip(results);
         }
     }
 
     private synchronized void strip(IdentityHashMap<Object, Object> results) {
-        if (keep == Keep.VERSIONS) {
+        if (pace == Pace.BUFFERED_COMMITS) {
+            keepNothing();
+        } else if (keep == Keep.VERSIONS) {
             contents = contents.stripped(results);
             isStripped = true;
             hasOwnTree = true;

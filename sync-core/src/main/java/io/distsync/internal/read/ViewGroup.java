@@ -1,5 +1,6 @@
 package io.distsync.internal.read;
 
+import io.distsync.internal.backend.feed.Commits;
 import io.distsync.internal.backend.feed.FeedObserver;
 import io.distsync.internal.context.Dispatcher;
 import io.distsync.internal.context.ServiceContext;
@@ -69,12 +70,13 @@ final class ViewGroup implements FeedObserver {
         sharedViews -= view.isShared() ? 1 : 0;
     }
 
-    int sharedViews() {
-        return sharedViews;
+    /** Returns whether handles can read another view than this one. */
+    boolean hasOthersThan(Member view) {
+        return sharedViews > (view.isShared() ? 1 : 0);
     }
 
-    Version position() {
-        return position;
+    boolean hasReached(Version goal) {
+        return Commits.hasReached(position, goal);
     }
 
     int lagging() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -175,7 +176,7 @@ public final class ViewReader<T> {
      */
     public @Nullable Version restart() {
         if (cursor == null || start != null) {
-            closeCursor();
+            Optional.ofNullable(cursor).ifPresent(ViewCursor::close);
             start = null;
             cursor = new ViewCursor<>(view, range, pace, Keep.VALUES, task::wake);
             cursor.open();
@@ -301,16 +302,10 @@ public final class ViewReader<T> {
         return Objects.requireNonNull(cursor, "the reader is not started");
     }
 
-    private void closeCursor() {
-        if (cursor != null) {
-            cursor.close();
-        }
-    }
-
     /** Detaches the consumer, and closes the handle if this reader has opened it. */
     public void close() {
         task.close();
-        closeCursor();
+        Optional.ofNullable(cursor).ifPresent(ViewCursor::close);
         handle.remove(task);
         if (ownsHandle) {
             handle.close();

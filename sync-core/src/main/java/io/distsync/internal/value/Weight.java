@@ -64,9 +64,9 @@ public final class Weight {
     private Weight() {}
 
     /** Returns the bytes of the object. A part that it reaches in several ways counts for each of them, but a cycle counts once. */
-    public static long of(@Nullable Object value) {
+    public static int of(@Nullable Object value) {
         try {
-            return new Weight().weigh(value, null);
+            return (int) Math.min(Integer.MAX_VALUE, new Weight().weigh(value, null));
         } catch (RuntimeException | LinkageError e) { // changed by another thread, or names an absent class
             return OPAQUE_BYTES;
         }

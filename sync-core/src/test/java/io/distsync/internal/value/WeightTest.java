@@ -24,19 +24,19 @@ class WeightTest {
     void setCountsItsNodesAndItsBoxes() {
         Ids ids = new Ids(LongStream.range(1_000, 2_000).boxed().collect(Collectors.toSet()));
 
-        assertThat(Weight.of(ids)).isCloseTo(1_000L * (32 + 24) + 2_048 * 4, withinPercentage(10));
+        assertThat(Weight.of(ids)).isCloseTo(1_000 * (32 + 24) + 2_048 * 4, withinPercentage(10));
     }
 
     @Test
     void samplesSpreadOverAList() {
         List<String> growing = IntStream.range(0, 1_000).mapToObj("x"::repeat).toList();
 
-        assertThat(Weight.of(growing)).isCloseTo(1_000L * (500 + 48), withinPercentage(10));
+        assertThat(Weight.of(growing)).isCloseTo(1_000 * (500 + 48), withinPercentage(10));
     }
 
     @Test
     void arrayCountsItsElements() {
-        assertThat(Weight.of(Map.of("a", Optional.of(new long[10_000])))).isCloseTo(80_000L, withinPercentage(1));
+        assertThat(Weight.of(Map.of("a", Optional.of(new long[10_000])))).isCloseTo(80_000, withinPercentage(1));
     }
 
     @Test
@@ -44,6 +44,6 @@ class WeightTest {
         Branch parent = new Branch(new ArrayList<>());
         IntStream.range(0, 1_000).forEach(i -> parent.others().add(new Branch(List.of(parent))));
 
-        assertThat(Weight.of(parent)).isBetween(40_000L, 80_000L);
+        assertThat(Weight.of(parent)).isBetween(40_000, 80_000);
     }
 }
