@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Scope;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -142,6 +145,51 @@ class ViewMemoryTest {
         assertThat((liveHeap() - before) / lambdas / entries)
                 .as("bytes for each lambda and entry")
                 .isLessThan(10);
+    }
+
+    @Test
+    @DisplayName("F36: the listeners of a refused view keep none of its values")
+    void refusedViewIsReleased() {
+        budget.setViewLimit(100_000);
+        fill(GROUPS, "early", 100, "{\"ids\":[1]}");
+        node.map(GROUPS).onChange(changes -> {});
+        node.map(GROUPS).onChange(MapListener.withPrevious((change, previous) -> {}));
+
+        fill(GROUPS, "late", 1_000, "{\"ids\":[1]}");
+
+        eventually().untilAsserted(() -> assertThat(countReachable(decoded)).isZero());
+    }
+
+    @Test
+    @DisplayName("F36: a text counts twice its size, which the collector can need for a large array")
+    void textCountsTwice() {
+        budget.setViewLimit(1_000_000);
+        fill(TEXTS, "large", 1, text(530_000));
+
+        assertThat(Nodes.failureOf(node.map(TEXTS)::replicaAsync)).isInstanceOf(RejectedException.class);
+    }
+
+    /** Each reader receives a copy of this value. */
+    public static final class Bean {
+
+        public Members members = new Members(Set.of());
+    }
+
+    @Test
+    @DisplayName("F36: the first contents of a lambda decode each copy when it is read")
+    void firstContentsDoNotCopyTheWholeMapAtOnce() {
+        Topic<Bean> beans = Topic.of("beans", Bean.class);
+        fill(beans, "bean", 1_000, "{\"members\":{\"ids\":[1]}}" + " ".repeat(3_000));
+        CompletableFuture<List<MapChange<Bean>>> received = new CompletableFuture<>();
+
+        node.map(beans).onChange(received::complete);
+
+        List<MapChange<Bean>> contents = Nodes.join(received);
+        assertThat(countReachable(decoded)).isLessThan(10);
+        assertThat(contents.get(7)).isSameAs(contents.get(7));
+        contents.removeIf(change -> !change.key().startsWith("bean99"));
+        contents.sort(Comparator.comparing(MapChange::key, Comparator.reverseOrder()));
+        assertThat(contents).hasSize(11).first().extracting(MapChange::key).isEqualTo("bean999");
     }
 
     private void fill(Topic<?> topic, String prefix, int count, String json) {

@@ -140,10 +140,13 @@ abstract class Observer {
                 .sum();
     }
 
-    /** Checks that a reset has a reason that the last reset has not removed. */
+    /** Checks that a reset has a reason that the last reset has not removed. A small buffer can drop the contents of that reset. */
     final void checkReset(Version from, Version to) {
         note("is reset from %s to %s", from, to);
-        checkResetIsNeeded(lastReset.isNewerThan(from) && !world.store.hasLostCommitsSince(from) ? lastReset : from);
+        checkResetIsNeeded(
+                world.sizes.buffersEverything() && lastReset.isNewerThan(from) && !world.store.hasLostCommitsSince(from)
+                        ? lastReset
+                        : from);
         lastReset = to;
     }
 

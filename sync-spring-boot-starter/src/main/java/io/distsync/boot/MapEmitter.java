@@ -59,19 +59,16 @@ final class MapEmitter<V> {
         if (reader.lacksValues()) {
             throw new UndecodableStateException("topic '" + topic + "' has an entry that cannot be decoded");
         }
-        List<MapChange<V>> entries = new ArrayList<>();
-        for (ViewReader.Batch<V> page = reader.scan(); page != null; page = reader.scan()) {
-            page.changes().forEachRemaining(entries::add);
-        }
         position = end;
-        sink.next(Collections.unmodifiableList(entries));
+        sink.next(Collections.unmodifiableList(reader.scanAll()));
         return true;
     }
 
     private boolean emitCommit(Version after) throws Throwable {
         ViewReader.Batch<V> commit = reader.poll();
         if (reader.hasGap()) {
-            throw new SkippedChangesException(after, reader.head());
+            Throwable refusal = reader.refusal();
+            throw refusal != null ? refusal : new SkippedChangesException(after, reader.endOfGap());
         }
         if (commit != null) {
             position = commit.end();

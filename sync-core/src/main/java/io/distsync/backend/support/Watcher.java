@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription. It reads on its own only until it has joined the {@link SharedFeed}: first its snapshot, and then the part of the
  * log that lies before the recent commits of the feed. The division into joined and other watchers follows etcd's watchable store.
+ *
+ * <p>The class exceeds 400 lines because the snapshot, the log and the feed move one position.
  */
 final class Watcher {
 
@@ -41,6 +43,9 @@ final class Watcher {
      * entries of a rewound history, which no change would ever correct. A position ahead of the feed may be lost too. If the feed
      * reads the log to its end and still has not arrived, the watcher asks the log itself.
      */
+
+    /** Writers can trim the oldest change before each read. A subscription to the log then continues at the feed. */
+    private static final int ATTEMPTS_AT_OLDEST = 3;
 
     private final SharedFeed feed;
     private final Sequencer sequencer;
@@ -162,8 +167,12 @@ final class Watcher {
         lastKey = null;
         retry(() -> {
             if (!scope.hasSnapshots()) {
-                notifyReset(from, gone.oldest());
-                position = gone.oldest();
+                position = fruitlessAttempts > ATTEMPTS_AT_OLDEST
+                                && sequencer.isCurrent()
+                                && sequencer.position().isNewerThan(gone.oldest())
+                        ? sequencer.position()
+                        : gone.oldest();
+                notifyReset(from, position);
                 readLog();
             } else {
                 readFirstPage(page -> reload(from, page));

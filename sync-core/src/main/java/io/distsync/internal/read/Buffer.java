@@ -109,8 +109,8 @@ final class Buffer<T> {
         hasNews = true;
     }
 
-    /** Reports that a load has replaced the contents. */
-    void onLoaded() {
+    /** Reports that a load or a refusal has replaced the contents. */
+    void onReplaced() {
         bytesSinceShedding = budget.limit();
         hasNews = true;
     }

@@ -142,14 +142,14 @@ final class Cell<T> implements Tree.Keyed {
         return (long) OVERHEAD_BYTES + key.length() + valueBytes();
     }
 
-    /**
-     * Returns the bytes that count against the limit of the views. A value counts its heap and half as much again for the garbage
-     * collector, but at most twice its encoded size, so that users can tell from the store which maps always fit.
-     */
+    /** Returns the bytes that count against the limit of the views. Users can tell them from the store. */
     long charge() {
-        return OVERHEAD_BYTES
-                + key.length()
-                + (encodedBytes == 0 ? 0 : Math.min(2L * encodedBytes, 3L * valueBytes() / 2));
+        return OVERHEAD_BYTES + key.length() + 2L * encodedBytes;
+    }
+
+    /** Returns the size of what each {@link #read} decodes. */
+    long bytesOfCopy() {
+        return shared.value() == null && present() ? valueBytes() : 0;
     }
 
     /** The encoded size covers large parts that the samples miss, and text with two bytes for a character. */

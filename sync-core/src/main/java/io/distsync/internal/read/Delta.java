@@ -3,8 +3,8 @@ package io.distsync.internal.read;
 import io.distsync.MapChange;
 import io.distsync.MapListener;
 import io.distsync.backend.Change;
+import io.distsync.internal.value.DeferredList;
 import io.distsync.version.Version;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +54,6 @@ record Delta<T>(
 
     /** Consumers share the deltas, so each receives a list that it may modify. */
     static <T> List<MapChange<T>> readAll(List<Delta<T>> changes) {
-        List<MapChange<T>> list = new ArrayList<>(changes.size());
-        for (int i = 0; i < changes.size(); i++) {
-            list.add(changes.get(i).readAs(changes.get(i).key()));
-        }
-        return list;
+        return DeferredList.of(changes, change -> change.readAs(change.key()), change -> change.cell.bytesOfCopy());
     }
 }

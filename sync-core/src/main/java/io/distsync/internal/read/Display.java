@@ -98,8 +98,8 @@ final class Display<T> {
         if (fact != null && (state.present() || !fact.cell().version().isAbsent())) {
             state = fact.cell();
         }
+        shownState = isOn == null && index == null ? state : null; // first, because a write trusts the frame
         frame = new Frame<>(state, contents, facts, position, isOn == null ? null : new Pending<>(isOn, frame));
-        shownState = isOn == null && index == null ? state : null;
     }
 
     void enableIndex() {

@@ -6,14 +6,18 @@ import io.distsync.backend.Page;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Merges the pages of a snapshot with the commits that happen meanwhile. Not thread-safe. */
@@ -34,7 +38,7 @@ final class Load<T> {
     private final Set<Long> unmetHeads = new HashSet<>();
     private final Map<String, Boolean> existedAtHead = new HashMap<>();
     private final Map<String, Cell<T>> changed = new HashMap<>();
-    private final Map<Version, Step.Loading<T>> snapshots = new HashMap<>();
+    private final Map<Version, Step.Loading<T>> snapshots = new TreeMap<>(Comparator.reverseOrder());
 
     /** The state and the failures at the head. */
     private Contents<T> atHead;
@@ -117,24 +121,25 @@ final class Load<T> {
         snapshots.values().forEach(step -> step.snapshot().complete(Optional.empty()));
     }
 
-    /**
-     * Returns the contents after the last commit.
-     *
-     * @param afterPublishing runs an action once the view shows the result
-     */
-    Contents<T> complete(Executor afterPublishing) {
+    /** Completes the snapshots, and returns the contents after the last commit. */
+    Contents<T> complete() {
         List<String> unknownKeys = new ArrayList<>(atHead.undecodableKeys());
         existedAtHead.keySet().stream().filter(existedAtHead::get).forEach(unknownKeys::add);
         List<String> withoutLaterValue =
                 unknownKeys.stream().filter(key -> !changed.containsKey(key)).toList();
         Contents<T> base = base().keeping(earlier, withoutLaterValue);
-        Contents<T> result = advance(base, position);
-        snapshots.forEach((start, step) -> {
-            Step.Snapshot<T> snapshot = start.equals(head)
-                    ? new Step.Snapshot<>(base, head, unknownKeys, pages, position)
-                    : new Step.Snapshot<>(advance(base, start), start, List.of(), asPages(result), position);
-            afterPublishing.execute(() -> step.snapshot().complete(Optional.of(snapshot)));
-        });
+        Contents<T> result = base;
+        for (Cell<T> cell : changed.values()) {
+            result = result.with(cell);
+        }
+        for (Contents.Failure failure : afterHead.undecodable().list("")) {
+            result = result.with(failure);
+        }
+        var first = new Step.Snapshot<>(base, /* position= */ head, unknownKeys, pages, /* end= */ position);
+        Objects.requireNonNull(snapshots.remove(head)).snapshot().complete(Optional.of(first));
+        if (!snapshots.isEmpty()) {
+            completeLaterSnapshots(result);
+        }
         return result;
     }
 
@@ -157,17 +162,20 @@ final class Load<T> {
         return base.withEntries(Tree.of(cells), sum);
     }
 
-    /** Omits the entries that have changed after the position, because only their last values are known. */
-    private Contents<T> advance(Contents<T> base, Version to) {
-        Contents<T> contents = base;
-        for (Cell<T> cell : changed.values()) {
-            contents = contents.with(
-                    cell.version().isNewerThan(to) ? Cell.absent(decoder.format(), cell.key(), Version.ABSENT) : cell);
+    /** Each omits the entries that have changed after its start, because only their last values are known. */
+    private void completeLaterSnapshots(Contents<T> result) {
+        List<Step.Paged<T>> all = asPages(result);
+        Queue<Cell<T>> newest = new PriorityQueue<>(Comparator.comparing(Cell::version, Comparator.reverseOrder()));
+        newest.addAll(changed.values());
+        Contents<T> contents = result;
+        for (var each : snapshots.entrySet()) {
+            while (!newest.isEmpty() && newest.element().version().isNewerThan(each.getKey())) {
+                contents = contents.with(
+                        Cell.absent(decoder.format(), newest.remove().key(), Version.ABSENT));
+            }
+            var snapshot = new Step.Snapshot<>(contents, each.getKey(), List.of(), all, position);
+            each.getValue().snapshot().complete(Optional.of(snapshot));
         }
-        for (Contents.Failure failure : afterHead.undecodable().list("")) {
-            contents = failure.version().isNewerThan(to) ? contents : contents.with(failure);
-        }
-        return contents;
     }
 
     static <T> List<Step.Paged<T>> asPages(Contents<T> contents) {

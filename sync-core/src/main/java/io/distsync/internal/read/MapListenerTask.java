@@ -5,6 +5,7 @@ import io.distsync.MapListener;
 import io.distsync.SyncTracing;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.internal.context.MethodListener;
+import io.distsync.internal.value.DeferredList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -152,12 +153,9 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     }
 
     private List<MapEntry<V>> inKeyOrder(Step.Jump<V> jump) {
-        List<MapEntry<V>> entries = new ArrayList<>();
-        for (Step.Paged<V> paged : jump.pages() == null ? Load.asPages(jump.to()) : jump.pages()) {
-            entries.add(new MapEntry<>(paged.cell().key(), paged.cell().read(), paged.leaseId()));
-        }
-        entries.sort(Comparator.comparing(MapEntry::key));
-        return entries;
+        List<Step.Paged<V>> entries = new ArrayList<>(jump.pages() == null ? Load.asPages(jump.to()) : jump.pages());
+        entries.sort(Comparator.comparing(entry -> entry.cell().key()));
+        return DeferredList.of(entries, Step.Paged::read, entry -> entry.cell().bytesOfCopy());
     }
 
     private void reportGaps() {

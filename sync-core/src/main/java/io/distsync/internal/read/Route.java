@@ -111,8 +111,10 @@ abstract class Route<T> implements View.Starter<T> {
         pending.addAll(first);
         pending.add(new Step.State<>(view.feedState()));
         lastGap = gap;
-        position = view.position();
-        firstPosition = firstPosition == null ? position : firstPosition;
+        if (firstPosition == null) {
+            position = view.position();
+            firstPosition = position;
+        }
         ownResults = Version.ABSENT;
         hasStart = true;
         if (pace == Pace.LATEST_STATE) {
@@ -149,9 +151,12 @@ abstract class Route<T> implements View.Starter<T> {
                     awaitsStart = false;
                 }
             }
-            if (pending.peek() instanceof Step.Loading<T> loading
-                    && !loading.snapshot().isDone()) {
-                return null;
+            if (pending.peek() instanceof Step.Loading<T> loading) {
+                synchronized (view.group) { // The view shows a load before it releases the lock.
+                    if (!loading.snapshot().isDone()) {
+                        return null;
+                    }
+                }
             }
             Step<T> step = pending.poll();
             if (step == null && !fetch()) {
@@ -312,7 +317,11 @@ abstract class Route<T> implements View.Starter<T> {
     /** Returns whether the commits in the buffer do not lead from the consumer to the view. Any thread may call this method. */
     final boolean isBehindBuffer() {
         SharedQueue<Step<T>>.Cursor unread = place;
-        return unread == null || unread.hasOverflowed() || replay != null || lastGap != view.lastGap();
+        return unread == null
+                || unread.hasOverflowed()
+                || replay != null
+                || lastGap != view.lastGap()
+                || view.firstLoad.refusal() != null;
     }
 
     /** Returns the number of unread steps in the buffer and changes in the log. Any thread may call this method. */

@@ -103,7 +103,7 @@ abstract class SerialTask implements Subscription {
     }
 
     private void onStepFailure(Throwable cause) {
-        closed = true;
+        close();
         Dispatcher.logFailure(cause);
     }
 

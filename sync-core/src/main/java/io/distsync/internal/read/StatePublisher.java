@@ -71,7 +71,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
             return true;
         }
         if (cancelled) {
-            end();
+            close();
             return false;
         }
         Throwable invalidRequest = violation;
@@ -91,7 +91,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
             return true;
         }
         if (completes) {
-            end();
+            close();
             subscriber.onComplete();
         }
         return false;
@@ -124,12 +124,13 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
     }
 
     private void fail(Throwable reason) {
-        end();
+        close();
         subscriber.onError(reason);
     }
 
-    private void end() {
-        close(); // first, because a concurrent registration checks isClosed()
+    @Override
+    public void close() {
+        super.close(); // first, because a concurrent registration checks isClosed()
         cursor.close();
         handle.remove(this);
     }

@@ -1,5 +1,6 @@
 package io.distsync.internal.read;
 
+import io.distsync.MapEntry;
 import io.distsync.backend.FeedState;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
@@ -84,7 +85,12 @@ sealed interface Step<T> {
             implements Step<T> {}
 
     /** An entry of a page. */
-    record Paged<T>(Cell<T> cell, @Nullable String leaseId) {}
+    record Paged<T>(Cell<T> cell, @Nullable String leaseId) {
+
+        MapEntry<T> read() {
+            return new MapEntry<>(cell.key(), cell.read(), leaseId);
+        }
+    }
 
     /** A snapshot that is still loading. The result is empty if a reset ends the load. Consumers never see this step. */
     record Loading<T>(CompletableFuture<Optional<Snapshot<T>>> snapshot) implements Step<T> {}

@@ -135,6 +135,7 @@ public final class TopicViews<T> {
      */
     public Subscription follow(Scope scope, Version after, MapListener<T> listener, Set<AutoCloseable> group) {
         Objects.requireNonNull(scope, "scope");
+        Objects.requireNonNull(after, "after");
         Objects.requireNonNull(listener, "listener");
         boolean logsValues = format.topic().options().logPayloads();
         MapListenerForm.checkPrevious(listener, logsValues && after.isAbsent() && !(scope instanceof Scope.Log));
@@ -144,7 +145,7 @@ public final class TopicViews<T> {
             DefaultMapReplica<T> handle =
                     openRange(Range.ofPrefix(ChangeCalls.demandOf(listener).prefix()), group);
             var unused = listen(handle, listener, after);
-            return handle::close;
+            return () -> handle.close(); // The caller must not mistake the view of a prefix for a replica.
         }
         ViewHandle<T, PrivateView<T>> handle =
                 openPrivate(scope, listener instanceof PayloadDemand own ? own : () -> false, group);

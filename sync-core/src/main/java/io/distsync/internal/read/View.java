@@ -58,7 +58,6 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     private final CellDecoder<T> decoder;
     private final ViewSize size;
     private final List<Starter<T>> starters = new ArrayList<>();
-    private final List<Runnable> afterPublishing = new ArrayList<>();
 
     /** The consumers of the state have their own buffer, so that changes of other keys neither wake them nor make them overflow. */
     private @Nullable Buffer<T> states;
@@ -73,10 +72,12 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     private boolean awaitsFirstPage = true;
     private boolean holdsEvents;
     private boolean ended;
+    private volatile boolean mayBeAhead; // changes only after the other views have shown their contents
+
     private volatile Step.@Nullable Gap<T> lastGap;
 
     /** Stays {@code null} if the backend hides the signals of the feed. */
-    private volatile @Nullable Phase phase;
+    private @Nullable Phase phase;
 
     View(ViewGroup group, CellDecoder<T> decoder, Scope scope, ServiceContext context) {
         this.group = group;
@@ -103,7 +104,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     // --- the subscription -------------------------------------------------------------------------------------------
 
     /** Subscribes without waiting for the store. The caller must not hold the lock. */
-    final void subscribe(Version after) {
+    final synchronized void subscribe(Version after) {
         synchronized (group) {
             position = after;
             awaitsFirstPage = hasSnapshots() && after.isAbsent();
@@ -138,7 +139,9 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
                 return false;
             }
         }
-        unsubscribe();
+        synchronized (this) { // The consumer can overflow before subscribe() has returned.
+            unsubscribe();
+        }
         synchronized (group) {
             group.discard(this);
             dropEntries();
@@ -297,10 +300,10 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         if (refusal != null) {
             refuse(refusal);
         } else if (load != null && load.isComplete()) {
-            contents = load.complete(afterPublishing::add);
+            contents = load.complete();
             load = null;
             hasContents = true;
-            buffers().forEach(Buffer::onLoaded);
+            buffers().forEach(Buffer::onReplaced);
             onReplaced();
         }
         startDue(null);
@@ -318,6 +321,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         end();
         dropEntries();
         onReplaced();
+        buffers().forEach(Buffer::onReplaced);
         append(new Step.Refused<>(refusal), 0);
         context.dispatcher().execute(this::unsubscribe);
     }
@@ -371,9 +375,8 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
 
     @Override
     public void announce() {
-        if (!afterPublishing.isEmpty()) {
-            afterPublishing.forEach(Runnable::run);
-            afterPublishing.clear();
+        if (mayBeAhead != (phase != null && phase != Phase.JOINED)) {
+            mayBeAhead = phase != Phase.JOINED;
         }
         if (states != null) {
             states.publish();
@@ -452,7 +455,7 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
 
     /** Returns whether no view can be behind this one. This method needs no lock. */
     final boolean isInStep() {
-        return phase == null || (phase == Phase.JOINED && group.lagging() == 0);
+        return !mayBeAhead && group.lagging() == 0;
     }
 
     /** Returns whether a consumer may move to a position without running ahead of another view. */

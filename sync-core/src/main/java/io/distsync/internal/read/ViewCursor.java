@@ -110,6 +110,9 @@ final class ViewCursor<T> extends Route<T> {
                 return jump(snapshot);
             } else if (step instanceof Step.State<T> next) {
                 feedState = next.state();
+            } else if (step instanceof Step.Refused) {
+                keepNothing();
+                return step;
             } else {
                 return step;
             }

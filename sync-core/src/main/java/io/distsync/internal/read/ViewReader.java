@@ -73,6 +73,7 @@ public final class ViewReader<T> {
     private @Nullable String nextKey;
 
     private boolean hasGap;
+    private Version endOfGap = Version.ABSENT;
 
     ViewReader(ViewHandle<T, SharedView<T>> handle, Range range) {
         this.handle = handle;
@@ -217,6 +218,13 @@ public final class ViewReader<T> {
         return batch(page.stream().map(Delta::adding), Objects.requireNonNull(start), List.of());
     }
 
+    /** Returns all entries of a map instead of its pages. */
+    public List<MapChange<T>> scanAll() {
+        List<Cell<T>> cells = cursor().contents().cells(range);
+        skipContents();
+        return Delta.readAll(cells.stream().map(Delta::adding).toList());
+    }
+
     /** Ends the scan, so that the commits continue contents that the consumer already has. */
     public void skipContents() {
         nextKey = null;
@@ -238,6 +246,7 @@ public final class ViewReader<T> {
                 return batch(commit);
             }
             hasGap = !(next instanceof Step.State);
+            endOfGap = next instanceof Step.Gap<T> gap ? gap.to() : endOfGap;
         }
         return null;
     }
@@ -247,9 +256,9 @@ public final class ViewReader<T> {
         return hasGap;
     }
 
-    /** Returns the position of the view, which may be ahead of this reader. */
-    public Version head() {
-        return view.display.frame().position();
+    /** Returns the position up to which {@link #poll} has missed the commits. */
+    public Version endOfGap() {
+        return endOfGap;
     }
 
     /** Returns the state of an entry that was removed by the change with the given version. */

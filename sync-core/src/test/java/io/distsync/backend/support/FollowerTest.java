@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -465,6 +466,25 @@ class FollowerTest {
             follower.connected();
 
             assertThat(listener.state()).isEqualTo(FeedState.CURRENT);
+        }
+
+        @Test
+        void logThatIsTrimmedBeforeEachReadContinuesAtTheFeed() {
+            Follower[] follower = new Follower[1];
+            Follower.LogReader busyLog = (after, limit) -> {
+                follower[0].live(topic.commit("a"));
+                topic.trimTo(3);
+                return topic.history(after, limit);
+            };
+            IntStream.range(0, 5).forEach(i -> topic.commit("a"));
+            follower[0] = new Follower("t", Version.ABSENT, Scope.log(), listener, topic::read, busyLog, time);
+            follower[0].connected();
+
+            follower[0].start();
+            time.advance(Duration.ofSeconds(10));
+
+            assertThat(listener.calls).endsWith("CURRENT");
+            follower[0].close();
         }
 
         @Test
