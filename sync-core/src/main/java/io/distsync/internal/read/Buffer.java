@@ -5,7 +5,6 @@ import io.distsync.internal.concurrent.SharedQueue;
 import io.distsync.internal.context.ServiceContext;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -127,14 +126,11 @@ final class Buffer<T> {
         }
         if (bytesSinceShedding > budget.limit() / SHEDDINGS_PER_BUDGET) {
             bytesSinceShedding = 0;
-            shed(readers.stream().filter(Reader::holdsOldContents).toList());
-        }
-    }
-
-    private void shed(List<Reader> lagging) {
-        if (!lagging.isEmpty()) {
-            IdentityHashMap<Object, Object> results = new IdentityHashMap<>();
-            context.dispatcher().execute(() -> lagging.forEach(reader -> reader.shed(results)));
+            var lagging = readers.stream().filter(Reader::holdsOldContents).toList();
+            if (!lagging.isEmpty()) {
+                IdentityHashMap<Object, Object> results = new IdentityHashMap<>();
+                context.dispatcher().execute(() -> lagging.forEach(reader -> reader.shed(results)));
+            }
         }
     }
 }

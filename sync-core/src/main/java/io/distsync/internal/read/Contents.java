@@ -91,12 +91,8 @@ record Contents<T>(Cell<T> state, Tree<Cell<T>> entries, Tree<Failure> undecodab
         return failures == undecodable ? this : new Contents<>(state, entries, failures, charge);
     }
 
-    Contents<T> withEntries(Tree<Cell<T>> cells, long newCharge) {
-        return new Contents<>(state, cells, undecodable, newCharge);
-    }
-
     Contents<T> withoutEntries() {
-        return entries.isEmpty() ? this : withEntries(Tree.empty(), 0);
+        return entries.isEmpty() ? this : new Contents<>(state, Tree.empty(), undecodable, 0);
     }
 
     /** Adds the earlier values of entries that exist, but whose values are unknown. */
@@ -111,7 +107,7 @@ record Contents<T>(Cell<T> state, Tree<Cell<T>> entries, Tree<Failure> undecodab
 
     /** Keeps only the keys and versions. See {@link Tree#map} for the argument. */
     Contents<T> stripped(IdentityHashMap<Object, Object> results) {
-        return withEntries(entries.map(Cell::stripped, results), 0);
+        return new Contents<>(state, entries.map(Cell::stripped, results), undecodable, 0);
     }
 
     /** Returns the changes that lead from earlier contents to these at the given position, ordered by version. */

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What the handles of a view read: its published contents under the facts. No read takes a lock. */
+@SuppressWarnings("ReferenceEquality") // Each publication has a frame of its own.
 final class Display<T> {
 
     /*
@@ -36,10 +37,8 @@ final class Display<T> {
 
         int size() {
             int size = contents.entries().size() + (contents.state().present() ? 1 : 0);
-            if (!facts.isEmpty()) {
-                for (Facts.Fact<T> fact : facts.list("")) {
-                    size += (fact.cell().present() ? 1 : 0) - (contents.get(fact.key()) == null ? 0 : 1);
-                }
+            for (Facts.Fact<T> fact : facts.list("")) {
+                size += (fact.cell().present() ? 1 : 0) - (contents.get(fact.key()) == null ? 0 : 1);
             }
             return size;
         }
@@ -74,14 +73,21 @@ final class Display<T> {
     }
 
     /** Returns an entry, or {@code null} if it is absent. */
-    @SuppressWarnings("ReferenceEquality") // Each publication has a frame of its own.
     @Nullable
     Cell<T> get(String key) {
         Frame<T> described = indexed;
         ConcurrentHashMap<String, Cell<T>> table = index;
         Cell<T> found = table == null ? null : table.get(key);
-        Frame<T> visible = described != null && described == frame ? described : frame();
-        Facts.Fact<T> fact = visible.facts().isEmpty() ? null : visible.facts().get(key);
+        boolean isFinal = found != null
+                && described != null
+                && described == frame
+                && described.facts().isEmpty();
+        return isFinal ? found : find(key, described, found);
+    }
+
+    private @Nullable Cell<T> find(String key, @Nullable Frame<T> described, @Nullable Cell<T> found) {
+        Frame<T> visible = frame();
+        Facts.Fact<T> fact = visible.facts().get(key);
         if (fact != null) {
             return fact.cell().present() ? fact.cell() : null;
         }

@@ -2,11 +2,11 @@ package io.distsync.internal.read;
 
 import io.distsync.Delivery;
 import io.distsync.SyncListenerCallbacks;
-import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.internal.context.CallWatch;
 import io.distsync.internal.context.ListenerActivity;
+import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.Map;
@@ -28,8 +28,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     private final String topic;
     private final String name;
 
-    private final SyncMetrics metrics;
-    private final SyncTracing tracing;
+    private final ServiceContext context;
     private final CallWatch watch;
 
     // Written only by step(). status() may read outdated values, which is harmless.
@@ -44,13 +43,12 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         this.topic = view.format.givenName();
         this.name = name;
 
-        this.metrics = view.context.metrics();
-        this.tracing = view.context.tracing();
+        this.context = view.context;
         this.watch = new CallWatch(view.format, view.context, name, cursor::lag);
     }
 
     void start() {
-        ListenerActivity.add(cursor.view.format, cursor.view.context, this);
+        ListenerActivity.add(cursor.view.format, context, this);
         cursor.open();
         wake();
     }
@@ -96,12 +94,12 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         }
         watch.enter();
         try {
-            tracing.deliver(topic, name, headers, call);
+            context.tracing().deliver(topic, name, headers, call);
             delivered++;
-            metrics.delivered(topic, false);
+            context.metrics().delivered(topic, false);
         } catch (Throwable e) {
             failed++;
-            metrics.delivered(topic, true);
+            context.metrics().delivered(topic, true);
             LogEvent.LISTENER_FAILED
                     .on(log)
                     .setCause(e)
@@ -138,7 +136,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         String reason = cause.description();
         log.debug("Topic '{}': listener {} is reset from {} to {} because {}", topic, name, from, to, reason);
         resets++;
-        metrics.reset(topic);
+        context.metrics().reset(topic);
     }
 
     final void reportMissedChanges(Version from, Version to, ResetCause cause) {

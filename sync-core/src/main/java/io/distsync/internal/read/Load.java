@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Merges the pages of a snapshot with the commits that happen meanwhile. Not thread-safe. */
 final class Load<T> {
@@ -144,22 +145,13 @@ final class Load<T> {
     }
 
     private Contents<T> base() {
-        Contents<T> base = atHead;
-        List<Cell<T>> cells = new ArrayList<>(pages.size());
-        long sum = 0;
-        for (Step.Paged<T> paged : pages) {
-            Cell<T> cell = paged.cell();
-            if (cell.version().isNewerThan(head)) {
-                continue;
-            }
-            if (cell.key().equals(base.state().key())) {
-                base = base.with(cell);
-            } else {
-                cells.add(cell);
-                sum += cell.charge();
-            }
-        }
-        return base.withEntries(Tree.of(cells), sum);
+        List<Cell<T>> cells = pages.stream().map(Step.Paged::cell).collect(Collectors.toCollection(ArrayList::new));
+        cells.removeIf(cell -> cell.version().isNewerThan(head));
+        long sum = cells.stream().mapToLong(Cell::charge).sum();
+        Tree<Cell<T>> all = Tree.of(cells);
+        Cell<T> state = Objects.requireNonNullElse(all.get(atHead.state().key()), atHead.state());
+        sum -= state.present() ? state.charge() : 0;
+        return new Contents<>(state, all.without(state.key()), atHead.undecodable(), sum);
     }
 
     /** Each omits the entries that have changed after its start, because only their last values are known. */

@@ -28,11 +28,7 @@ final class PrivateView<T> extends View<T> {
     private boolean listenerMissedRemovals;
 
     PrivateView(ViewGroup group, TopicFormat<T> format, Scope scope, PayloadDemand demand, ServiceContext context) {
-        super(
-                group,
-                new CellDecoder<>(format, scope instanceof Scope.Keys keys ? new Range("", keys.keys()) : Range.ALL),
-                scope,
-                context);
+        super(group, new CellDecoder<>(format, Range.of(scope)), scope, context);
         this.demand = demand;
         this.startDeadlineNanos = context.deadlineNanos();
     }
@@ -48,11 +44,6 @@ final class PrivateView<T> extends View<T> {
                 throw skipped;
             }
         }
-    }
-
-    @Override
-    public boolean isShared() {
-        return false;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.distsync.internal.read;
 
+import io.distsync.backend.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,14 @@ record Range(String prefix, Set<String> keys) {
 
     static Range ofKey(String key) {
         return new Range("", Set.of(key));
+    }
+
+    static Range of(Scope scope) {
+        return scope instanceof Scope.Keys named ? new Range("", named.keys()) : ALL;
+    }
+
+    Scope scope() {
+        return isPrefix() ? Scope.entries() : Scope.keys(keys);
     }
 
     boolean isPrefix() {

@@ -8,6 +8,7 @@ import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -301,12 +302,9 @@ abstract class Route<T> implements View.Starter<T> {
     }
 
     private void leaveBuffer() {
-        SharedQueue<Step<T>>.Cursor unread = place;
+        Optional.ofNullable(place).ifPresent(unread -> unread.close());
         place = null;
         replay = null;
-        if (unread != null) {
-            unread.close();
-        }
     }
 
     /** Returns whether the consumer has taken each step that the view has published. The caller holds the lock. */

@@ -5,7 +5,6 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
-import io.distsync.backend.Scope;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.backend.feed.Commits;
 import io.distsync.internal.context.CachedEntry;
@@ -42,7 +41,7 @@ final class SharedView<T> extends View<T> {
     private @Nullable CountDownLatch nextEvent;
     private @Nullable Cell<T> awaitedState;
     private @Nullable Change lastStateChange;
-    private @Nullable Entry loadedState;
+    private @Nullable CachedEntry loadedState;
     private @Nullable Version firstVersion;
     private boolean wroteWhileLoading;
     private boolean isLagging;
@@ -63,13 +62,7 @@ final class SharedView<T> extends View<T> {
             ServiceContext context,
             BooleanSupplier isCovered,
             Object keptReachable) {
-        super(
-                group,
-                decoder,
-                decoder.range().isPrefix()
-                        ? Scope.entries()
-                        : Scope.keys(decoder.range().keys()),
-                context);
+        super(group, decoder, decoder.range().scope(), context);
         this.display = new Display<>(contents());
         this.stateRange = range.isPrefix() ? Range.STATE : range;
         this.stateStatus = range.isPrefix() ? new ViewStatus(context) : status;
@@ -102,9 +95,9 @@ final class SharedView<T> extends View<T> {
         if (!hasEnded()) {
             wroteWhileLoading |= !firstLoad.isLoaded();
             try {
-                facts.add(
-                        payload == null ? Cell.absent(format, key, version) : Cell.of(format, key, version, payload),
-                        position);
+                Cell<T> cell =
+                        payload == null ? Cell.absent(format, key, version) : Cell.of(format, key, version, payload);
+                facts.add(cell, position);
             } catch (UndecodableStateException e) {
                 // reported when the feed delivers the value
             }
@@ -122,15 +115,10 @@ final class SharedView<T> extends View<T> {
     /** Returns the state as the feed has delivered it, or {@code null} if it is absent or undecodable. */
     @Nullable
     CachedEntry knownState() {
-        Cell<T> state = contents().state();
-        if (lastStateChange != null
-                && state.present()
-                && lastStateChange.version().equals(state.version())) {
-            return new CachedEntry(state.version(), lastStateChange.payload());
-        }
-        return loadedState != null && loadedState.version().equals(state.version())
-                ? new CachedEntry(state.version(), loadedState.payload())
-                : null;
+        Change change = lastStateChange;
+        CachedEntry last = change == null ? loadedState : new CachedEntry(change.version(), change.payload());
+        Version decoded = contents().state().version();
+        return last != null && last.payload() != null && last.version().equals(decoded) ? last : null;
     }
 
     // --- the feed ---------------------------------------------------------------------------------------------------
@@ -138,7 +126,8 @@ final class SharedView<T> extends View<T> {
     @Override
     void applyPage(Page page) {
         if (!page.entries().isEmpty() && page.entries().get(0).key().isEmpty()) {
-            loadedState = page.entries().get(0);
+            Entry state = page.entries().get(0);
+            loadedState = new CachedEntry(state.version(), state.payload());
         }
         super.applyPage(page);
     }
@@ -231,9 +220,8 @@ final class SharedView<T> extends View<T> {
     /** Returns the headers of a version of the state, if it is the newest one and has arrived as a change. */
     Map<String, String> headersOf(Version version) {
         synchronized (group) {
-            return lastStateChange != null && lastStateChange.version().equals(version)
-                    ? lastStateChange.headers()
-                    : Map.of();
+            Change change = lastStateChange;
+            return change != null && change.version().equals(version) ? change.headers() : Map.of();
         }
     }
 

@@ -85,8 +85,8 @@ final class Tree<V extends Tree.Keyed> {
     /** Returns the first values from a key on, as long as their keys have the prefix. */
     List<V> list(String prefix, String firstKey, int limit) {
         List<V> values = new ArrayList<>();
-        var unused = visit(
-                root, firstKey, value -> value.key().startsWith(prefix) && values.add(value) && values.size() < limit);
+        Predicate<V> collector = value -> value.key().startsWith(prefix) && values.add(value) && values.size() < limit;
+        var unused = visit(root, firstKey, collector);
         return values;
     }
 
@@ -144,9 +144,8 @@ final class Tree<V extends Tree.Keyed> {
 
         Tree<V> applyTo(Tree<V> tree) {
             Node next = apply(tree, tree.root);
-            return next == tree.root
-                    ? tree
-                    : new Tree<>(next, tree.size + (value == null ? 0 : 1) - (replaced == null ? 0 : 1));
+            int growth = (value == null ? 0 : 1) - (replaced == null ? 0 : 1);
+            return next == tree.root ? tree : new Tree<>(next, tree.size + growth);
         }
 
         @Nullable

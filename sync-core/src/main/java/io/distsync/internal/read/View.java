@@ -431,15 +431,12 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
         } else if (load != null) {
             starter.start(List.of(load.snapshot()));
         } else {
-            starter.start(hasContents ? List.of(snapshot()) : List.of());
+            // A private view has no earlier values for its undecodable entries, so its consumer keeps its own.
+            List<String> unknownKeys = isShared() ? List.of() : contents.undecodableKeys();
+            Step<T> snapshot = new Step.Snapshot<>(contents, position, unknownKeys, null, position);
+            starter.start(hasContents ? List.of(snapshot) : List.of());
         }
         return true;
-    }
-
-    /** A private view has no earlier values for its undecodable entries, so its consumer keeps its own. */
-    private Step.Snapshot<T> snapshot() {
-        List<String> unknownKeys = isShared() ? List.of() : contents.undecodableKeys();
-        return new Step.Snapshot<>(contents, position, unknownKeys, null, position);
     }
 
     /** Returns the position from which a new consumer includes the results of this node's writes in its range. */

@@ -29,7 +29,9 @@ final class ViewGroup implements FeedObserver {
     interface Member {
 
         /** Returns whether the view keeps its contents for all handles and consumers of its range. */
-        boolean isShared();
+        default boolean isShared() {
+            return false;
+        }
 
         /** Shows the contents to handles; see {@link Display#show}. */
         void show(@Nullable AtomicBoolean isOn);
