@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** What the handles of a view read: its published contents under the facts. No read takes a lock. */
+/** The published contents and facts of a view, which its handles read. No read takes a lock. */
 @SuppressWarnings("ReferenceEquality") // Each publication has a frame of its own.
 final class Display<T> {
 

@@ -1,6 +1,6 @@
 package io.distsync.internal.read;
 
-/** What a consumer or a view needs of the entries at its position. */
+/** The part of each entry that a consumer or a view keeps. */
 enum Keep {
     NOTHING,
     /** The keys and versions, which turn the contents after a reset into changes. */
