@@ -95,6 +95,7 @@ class ClusterSimulationTest {
             List<Workload> workloads = List.of(
                     new StateWorkload(world),
                     new MapWorkload(world),
+                    new OpeningWorkload(world),
                     new UndecodableWorkload(world),
                     new LockWorkload(world),
                     new ElectionWorkload(world),

@@ -21,6 +21,9 @@ enum Situation {
     /** A consumer registers while the feed of its node has not brought an own result in its range. */
     START_BEFORE_OWN_RESULT,
 
+    /** A replica that has opened during a write already has that write when the reply arrives. */
+    LOAD_AHEAD_OF_OWN_RESULT,
+
     PREFIX_WITHOUT_WHOLE_VIEW,
     LAST_GOOD_VALUE,
     GAP_OF_PUBLISHER,
