@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.local.LocalTransaction;
+import io.distsync.transaction.TransactionParticipant;
 import io.distsync.version.Limits;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Runs the cases for views on a shared feed that can lag, which local mode lacks. */
 class LaggingViewsTest extends ViewConformance {
 
-    private final Nodes nodes = new Nodes(new RemoteFixture());
+    private final RemoteFixture fixture = new RemoteFixture();
+    private final Nodes nodes = new Nodes(fixture);
 
     @Override
     Nodes nodes() {
@@ -64,6 +67,30 @@ class LaggingViewsTest extends ViewConformance {
 
         eventually().untilAsserted(() -> assertThat(sum).hasValue(3));
         assertThat(inferred).containsExactly("page2/vanished");
+    }
+
+    @Test
+    @DisplayName(
+            "F54: a replica shows what a joined write without effect has found, once the transaction has committed")
+    void joinedWriteWithoutEffectReachesTheReplica() {
+        SyncService node = nodes.open();
+        Topic<Integer> topic = Topic.of(nodes.newName(), Integer.class);
+        SyncMap<Integer> rival = nodes.open().map(topic);
+        rival.put("a", 1);
+        MapReplica<Integer> replica = node.map(topic).replica();
+        assertThat(replica.keys()).containsExactly("a");
+        fixture.holdFeeds(node.backend().unwrap());
+        rival.remove("a");
+
+        try (LocalTransaction transaction = fixture.store.begin();
+                TransactionParticipant participant = TransactionParticipant.join(node, transaction)) {
+            assertThat(participant.transaction().map(topic).remove("a")).isFalse();
+            assertThat(replica.keys()).containsExactly("a");
+            participant.beforeCommit();
+            participant.afterCommit();
+        }
+
+        assertThat(replica.keys()).isEmpty();
     }
 
     private static final class RemoteFixture implements ServiceFixture {

@@ -65,7 +65,12 @@ class SyncFluxMapTest {
                     }
                 })
                 .thenRequest(1)
-                .expectError(SkippedChangesException.class)
+                .expectErrorSatisfies(error -> assertThat(error)
+                        .isInstanceOfSatisfying(SkippedChangesException.class, gap -> {
+                            assertThat(gap.from().revision()).isZero();
+                            assertThat(gap.to())
+                                    .isEqualTo(map.get("a").orElseThrow().version());
+                        }))
                 .verify(BOUND);
     }
 
