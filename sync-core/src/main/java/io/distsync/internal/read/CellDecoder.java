@@ -29,7 +29,6 @@ record CellDecoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
     }
 
     Step.Commit<T> decode(List<Change> commit) {
-
         return join(commit.stream().map(this::decode).toList());
     }
 

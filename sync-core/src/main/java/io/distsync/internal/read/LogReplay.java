@@ -49,7 +49,8 @@ final class LogReplay {
     @Nullable
     List<Change> poll() {
         while (!isComplete() && !failed) {
-            if (!end.isNewerThan(position)) {
+            if (!end.isNewerThan(position)
+                    || (!page.isEmpty() && page.element().get(0).version().isNewerThan(end))) {
                 failed = true; // The end belongs to another history.
             } else if (!page.isEmpty()) {
                 return takeCommit();

@@ -63,7 +63,6 @@ final class SharedViews<T> implements LocalView {
         if (--view.handles > 0) {
             return false;
         }
-
         if (!ofEntries.remove(view.range.stateKey(), view)) {
             setPrefixes(ofPrefixes.stream().filter(other -> other != view));
         }
