@@ -289,7 +289,12 @@ final class ListenerCopy {
         }
     }
 
+    /** A subscription of keys needs no reset if the store has lost only changes of other keys. */
     private boolean isNext(Change change) {
+        if (journal.isLost(position)
+                && journal.findDifference(entries, journal.momentOf(change.version()) - 1, scope) == null) {
+            return true;
+        }
         List<Change> unread = journal.between(position, change.version(), scope);
         return unread != null && unread.size() == 1;
     }
