@@ -190,8 +190,7 @@ final class Sequencer {
         return true;
     }
 
-    /** Releases the buffered changes. */
-    void close() {
+    void dropBuffered() {
         buffer.clear();
     }
 

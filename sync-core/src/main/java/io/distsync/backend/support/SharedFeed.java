@@ -95,6 +95,7 @@ final class SharedFeed implements Sequencer.Output {
 
     void disconnected() {
         connection = Connection.DISCONNECTED;
+        sequencer.dropBuffered(); // A failover can lose these changes, and they would still link to the log.
     }
 
     /** Implements {@link Follower#skip}. */
@@ -121,7 +122,7 @@ final class SharedFeed implements Sequencer.Output {
 
     void close() {
         reader.cancel();
-        sequencer.close();
+        sequencer.dropBuffered();
     }
 
     @Override

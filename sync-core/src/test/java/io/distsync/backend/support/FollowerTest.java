@@ -337,6 +337,22 @@ class FollowerTest {
         }
 
         @Test
+        void commitsThatWereBufferedBeforeAFailoverAreNotDelivered() {
+            Follower follower = followEntries();
+            topic.holdReads();
+            List<Change> surviving = topic.commit("a");
+            follower.live(topic.commit("lost"));
+            follower.disconnected();
+            topic.rewindTo(1);
+            follower.connected();
+            takeCalls();
+
+            follower.live(surviving);
+
+            assertThat(listener.calls).containsExactly("changes 1");
+        }
+
+        @Test
         void reconnectPastTheTrimIsOneReset() {
             Follower follower = followEntries();
             follower.live(topic.commit("a"));
