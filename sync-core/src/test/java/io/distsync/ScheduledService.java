@@ -5,6 +5,7 @@ import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.context.RequestWindow;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SharedFormats;
 import io.distsync.internal.log.LogLimiter;
@@ -46,7 +47,8 @@ public final class ScheduledService {
                 new Dispatcher(threads, scheduler),
                 new LogLimiter(),
                 AdaptiveYield.NEVER,
-                new HeldTopics());
+                new HeldTopics(),
+                RequestWindow.of(backend, time, scheduler));
         return new SyncService(context, CODEC, false);
     }
 
@@ -74,7 +76,8 @@ public final class ScheduledService {
                 new Dispatcher(onTimer, given.timer()),
                 given.logLimiter(),
                 given.yielding(),
-                given.heldTopics());
+                given.heldTopics(),
+                given.window());
         return new SyncService(context, CODEC, false);
     }
 }

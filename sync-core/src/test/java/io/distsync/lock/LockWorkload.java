@@ -27,14 +27,18 @@ public final class LockWorkload implements Workload {
         this.holders = new Holders(world, TOPIC, "L1", "L3");
     }
 
-    @Override
-    public void start(SimulatedNode node) {
-        SyncLocks locks = SyncLocks.builder(node.service)
+    public static SyncLocks locksOf(Simulation world, SimulatedNode node) {
+        return SyncLocks.builder(node.service)
                 .defaults(LockOptions.defaults().withLease(LEASE))
                 .time(world.time)
                 .scheduler(node.process)
                 .callbackPool(node.process.threads())
                 .build();
+    }
+
+    @Override
+    public void start(SimulatedNode node) {
+        SyncLocks locks = locksOf(world, node);
         acquire(node, locks);
         acquire(node, locks);
     }

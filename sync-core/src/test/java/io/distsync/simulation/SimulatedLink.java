@@ -56,6 +56,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
     private int connection;
 
     private int calls;
+    private long distanceMillis;
     private boolean clockHangs;
     private boolean readsForFollower;
 
@@ -127,6 +128,11 @@ public final class SimulatedLink extends AbstractSyncBackend {
         onApplied = action;
     }
 
+    /** Adds a constant time to each round trip. */
+    void setDistance(long millis) {
+        distanceMillis = millis;
+    }
+
     /** Returns the number of requests. */
     public int calls() {
         return calls;
@@ -193,10 +199,11 @@ public final class SimulatedLink extends AbstractSyncBackend {
     @Override
     protected CompletionStage<CommitResult> doCommit(Commit commit) {
         Commit encoded = Transfers.commit(commit);
-        return call(() -> apply(encoded)).thenApply(reply -> {
-            turns.onReply(commit, reply.contendedKeys());
-            return reply.result();
-        });
+        return call(1 + encoded.mutations().size() + encoded.payloadBytes() / 1_000, () -> apply(encoded))
+                .thenApply(reply -> {
+                    turns.onReply(commit, reply.contendedKeys());
+                    return reply.result();
+                });
     }
 
     private record CommitReply(CommitResult result, List<String> contendedKeys) {}
@@ -230,6 +237,10 @@ public final class SimulatedLink extends AbstractSyncBackend {
     }
 
     private <T> CompletionStage<T> call(Supplier<T> request) {
+        return call(1, request);
+    }
+
+    private <T> CompletionStage<T> call(long units, Supplier<T> request) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         calls++;
         int sentOn = connection;
@@ -240,33 +251,36 @@ public final class SimulatedLink extends AbstractSyncBackend {
             if (world.random.nextInt(3) == 0) {
                 send(
                         world.between(CLIENT_TIMEOUT_MILLIS, LATE_REQUEST_MILLIS),
+                        units,
                         request,
                         new CompletableFuture<>(),
                         sentOn);
             }
         } else {
-            send(world.latency(), request, reply, sentOn);
+            send(world.latency() + distanceMillis, units, request, reply, sentOn);
         }
         return reply;
     }
 
     /** The store serves a request also after its connection has broken or its sender has died, but not after a restart. */
-    private <T> void send(long millis, Supplier<T> request, CompletableFuture<T> reply, int sentOn) {
+    private <T> void send(long millis, long units, Supplier<T> request, CompletableFuture<T> reply, int sentOn) {
         int restarts = world.store.restarts();
-        world.after(millis, () -> {
-            if (world.store.restarts() != restarts) {
-                timeOut(reply);
-                return;
-            }
-            boolean lost = strikes(LOST_REPLIES);
-            boolean slow = strikes(SLOW_REPLIES);
-            Runnable completion = serve(request, reply); // A fault can also begin during the request.
-            if (lost || strikes(LOST_REPLIES) || connection != sentOn) {
-                timeOut(reply);
-            } else {
-                process.after(slow ? world.between(1, CLIENT_TIMEOUT_MILLIS) : world.latency(), completion);
-            }
-        });
+        world.after(
+                millis,
+                () -> world.store.enqueue(units, () -> {
+                    if (world.store.restarts() != restarts) {
+                        timeOut(reply);
+                        return;
+                    }
+                    boolean lost = strikes(LOST_REPLIES);
+                    boolean slow = strikes(SLOW_REPLIES);
+                    Runnable completion = serve(request, reply); // A fault can also begin during the request.
+                    if (lost || strikes(LOST_REPLIES) || connection != sentOn) {
+                        timeOut(reply);
+                    } else {
+                        process.after(slow ? world.between(1, CLIENT_TIMEOUT_MILLIS) : world.latency(), completion);
+                    }
+                }));
     }
 
     private static <T> Runnable serve(Supplier<T> request, CompletableFuture<T> reply) {

@@ -38,6 +38,8 @@ public final class SimulatedStore {
     private TopicStores topics = new TopicStores(Epochs.NONE, this::publish);
     private long downUntil;
     private int restarts;
+    private long nanosPerUnit;
+    private long busyUntilNanos;
     private long epochAfterLoss;
 
     SimulatedStore(Simulation world) {
@@ -58,6 +60,21 @@ public final class SimulatedStore {
     /** Returns the epoch that the store opened after its last loss, or 0. */
     public long epochAfterLoss() {
         return epochAfterLoss;
+    }
+
+    /** Limits the work of the store. Each request is one unit, and so is each mutation and each kilobyte of a commit. */
+    void setCapacity(int unitsPerSecond) {
+        nanosPerUnit = 1_000_000_000L / unitsPerSecond;
+    }
+
+    /** Serves a request after those that have arrived before it. */
+    void enqueue(long units, Runnable request) {
+        if (nanosPerUnit == 0) {
+            request.run();
+        } else {
+            busyUntilNanos = Math.max(busyUntilNanos, world.time.nanos()) + units * nanosPerUnit;
+            world.time.schedule(busyUntilNanos - world.time.nanos(), request);
+        }
     }
 
     int restarts() {

@@ -4,11 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,6 +169,15 @@ public final class CombiningLock<R extends CombiningLock.Request> {
     public @Nullable R poll() {
         R first = requeued == null ? null : requeued.poll();
         return first != null || queue == null ? first : queue.poll();
+    }
+
+    /** Removes the oldest requests while they match, apart from those that were put back. The combiner may still receive one of them. */
+    public void dropWhile(Predicate<R> isObsolete) {
+        if (queue != null) {
+            for (Iterator<R> requests = queue.iterator(); requests.hasNext() && isObsolete.test(requests.next()); ) {
+                requests.remove();
+            }
+        }
     }
 
     // --- combiner only ----------------------------------------------------------------------------------------------

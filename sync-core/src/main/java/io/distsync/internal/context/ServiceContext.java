@@ -14,6 +14,7 @@ import io.distsync.internal.log.LogLimiter;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators and settings that all topics of one service share.
@@ -21,6 +22,7 @@ import java.time.Duration;
  * @param limits the backend's description at startup: whether it serializes values, and its size limit
  * @param yielding the waits of callers for a remote store
  * @param heldTopics the topics and fences that the open transactions of each thread have locked
+ * @param window the bound of the requests in flight, or {@code null} in local mode and inside a transaction
  */
 public record ServiceContext(
         SyncBackend backend,
@@ -34,7 +36,8 @@ public record ServiceContext(
         Dispatcher dispatcher,
         LogLimiter logLimiter,
         AdaptiveYield yielding,
-        HeldTopics heldTopics) {
+        HeldTopics heldTopics,
+        @Nullable RequestWindow window) {
 
     /**
      * The values from {@link SyncService.Builder}.
@@ -85,7 +88,8 @@ public record ServiceContext(
                 dispatcher,
                 new LogLimiter(),
                 limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER,
-                new HeldTopics());
+                new HeldTopics(),
+                RequestWindow.of(backend, time, timer));
     }
 
     /** Returns a context for calls inside a transaction. It reports no metrics, because the commits are provisional. */
@@ -102,7 +106,8 @@ public record ServiceContext(
                 dispatcher,
                 logLimiter,
                 AdaptiveYield.NEVER,
-                new HeldTopics());
+                new HeldTopics(),
+                transaction == backend ? window : null);
     }
 
     /** Returns the budget of the node, which the service shares with its backend. */
@@ -122,6 +127,9 @@ public record ServiceContext(
 
     /** Stops the service's threads. Waits for running callbacks until the deadline. */
     public void close(long deadlineNanos) {
+        if (window != null) {
+            window.close();
+        }
         timer.close();
         dispatcher.close(Duration.ofNanos(Math.max(0, deadlineNanos - time.nanos())));
     }

@@ -2,10 +2,10 @@ package io.distsync.internal.write;
 
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.Dispatcher;
-import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Forms and handles the batches of a pipeline. A batch is one operation, or several that can share a commit. */
 final class Batches {
@@ -20,7 +20,7 @@ final class Batches {
 
     /** Removes the next batch from the queue. The batch is empty if another thread has emptied the queue first. */
     static <T> List<WriteOperation<T, ?>> next(CombiningLock<WriteOperation<T, ?>> queue) {
-        WriteOperation<T, ?> first = queue.poll();
+        WriteOperation<T, ?> first = poll(queue);
         return first == null ? List.of() : extend(List.of(first), queue);
     }
 
@@ -31,8 +31,8 @@ final class Batches {
             return batch;
         }
         List<WriteOperation<T, ?>> extended = new ArrayList<>(batch);
-        while (extended.size() < Limits.MAX_MUTATIONS) {
-            WriteOperation<T, ?> next = queue.poll();
+        while (extended.size() < batch.get(0).client().batchSize()) {
+            WriteOperation<T, ?> next = poll(queue);
             if (next == null) {
                 break;
             }
@@ -43,6 +43,22 @@ final class Batches {
             extended.add(next);
         }
         return extended;
+    }
+
+    /** Replaces the operations of a batch that have become late while it waited for the window. */
+    static <T> List<WriteOperation<T, ?>> refill(
+            List<WriteOperation<T, ?>> batch, CombiningLock<WriteOperation<T, ?>> queue) {
+        queue.requeue(batch);
+        return List.copyOf(next(queue));
+    }
+
+    /** Skips late operations. One that has waited for a turn stays, because it brings along the others of that turn. */
+    private static <T> @Nullable WriteOperation<T, ?> poll(CombiningLock<WriteOperation<T, ?>> queue) {
+        WriteOperation<T, ?> next = queue.poll();
+        while (next != null && !next.needsTurn() && next.shedIfLate(Throttle.Moment.BATCH)) {
+            next = queue.poll();
+        }
+        return next;
     }
 
     static <T> boolean isAdditions(List<WriteOperation<T, ?>> batch) {

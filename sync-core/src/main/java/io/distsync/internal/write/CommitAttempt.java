@@ -10,6 +10,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.internal.concurrent.CombiningLock;
+import io.distsync.internal.context.RequestWindow;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.internal.log.LogEvent;
@@ -53,13 +54,16 @@ final class CommitAttempt<T> {
     private CommitState state = CommitState.UNSENT;
     private int retries;
 
+    /** Whether the batch has passed the window since the last failure. */
+    private boolean hasEntered;
+
     /** The commit that may take effect, if any. */
     private @Nullable Commit commit;
 
     /** The source of the commit, or {@code null} for a {@link CommitOperation} and for additions. */
     private @Nullable Draft<T> draft;
 
-    /** The turn, read, commit or back-off delay that the attempt waits for. */
+    /** The slot, turn, read, commit or back-off delay that the attempt waits for. */
     private @Nullable CompletableFuture<?> step;
 
     private record ReadReply(Set<String> keys, Page page) {}
@@ -119,7 +123,7 @@ final class CommitAttempt<T> {
             state = CommitState.ABANDONED;
         } else if (commit != null) {
             step = send(commit);
-        } else if (admit()) {
+        } else if (enter() && admit()) {
             Set<String> missing = planner.missingKeys(batch);
             if (missing.isEmpty()) {
                 planAndSend();
@@ -127,6 +131,16 @@ final class CommitAttempt<T> {
                 step = read(missing);
             }
         }
+    }
+
+    /** Returns {@code false} if the batch waits for the window. */
+    private boolean enter() {
+        Throttle throttle = client.throttle();
+        if (throttle != null && !batch.isEmpty()) {
+            step = throttle.enterWrite(batch.get(0), hasEntered);
+            hasEntered = true;
+        }
+        return step == null;
     }
 
     /** Returns {@code false} if the whole batch waits for a turn. */
@@ -155,7 +169,7 @@ final class CommitAttempt<T> {
 
     /** Sends nothing if an operation is cancelled during planning. The next step then plans without that operation. */
     private void planAndSend() {
-        removeDone();
+        removeDoneAndLate();
         if (batch.isEmpty()) {
             state = CommitState.ABANDONED;
             return;
@@ -180,6 +194,7 @@ final class CommitAttempt<T> {
         Draft<T> planned = turns.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
+
             keepFirst(fitting);
         }
         draft = planned;
@@ -216,11 +231,19 @@ final class CommitAttempt<T> {
             planner.cache().recordRead(read.keys(), read.page());
         } else if (result instanceof Turn) {
             batch = turns.afterWait(batch);
+        } else if (result instanceof RequestWindow.Slot reserved) {
+            reserved.release();
+            batch = Batches.refill(batch, lock);
+            draft = null; // The new batch may be of another kind.
         }
     }
 
     private void onReply(CommitResult reply) {
         client.recordReply();
+        Throttle throttle = client.throttle();
+        if (throttle != null) {
+            throttle.onReply(batch.size(), Objects.requireNonNull(commit), reply);
+        }
         state = state.afterReply(reply);
         if (reply instanceof Committed committed) {
             onCommitted(committed);
@@ -304,6 +327,7 @@ final class CommitAttempt<T> {
         state = before.afterFailure(failure);
         if (!state.isFinal()) {
             client.recordFailure(failure);
+            hasEntered = false;
             prepareRetry();
             backOff(RetryDelays.afterOutage(retries));
         } else if (state == CommitState.REJECTED && batch.size() > 1 && Batches.isAdditions(batch)) {
@@ -388,10 +412,13 @@ final class CommitAttempt<T> {
         return batch.stream().allMatch(Operation::isDone);
     }
 
-    private void removeDone() {
+    private void removeDoneAndLate() {
+        Throttle.Moment moment = lock.hasQueued() ? Throttle.Moment.FULL_COMMIT : Throttle.Moment.LAST_COMMIT;
         for (int i = 0; i < batch.size(); i++) {
-            if (batch.get(i).isDone()) {
-                batch = batch.stream().filter(operation -> !operation.isDone()).toList();
+            if (batch.get(i).shedIfLate(moment)) {
+                batch = batch.stream()
+                        .filter(operation -> !operation.shedIfLate(moment))
+                        .toList();
                 return;
             }
         }

@@ -48,6 +48,11 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
         return new Commit(topic.name(), request, known, checks, mutations, selection, topic.options(), headers);
     }
 
+    /** Returns whether the commit only adds entries under sequential keys, as the acquisition of a lock does. */
+    boolean onlyAppends() {
+        return !mutations.isEmpty() && mutations.stream().allMatch(Mutation.PutSequential.class::isInstance);
+    }
+
     @Override
     List<Check> checks() {
         return checks;

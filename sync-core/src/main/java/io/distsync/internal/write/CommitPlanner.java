@@ -129,7 +129,10 @@ final class CommitPlanner<T> {
     /** Applies as many {@link BatchableOperation}s as fit into one commit and into the time, in order, and always the first. */
     Draft<T> draft(List<WriteOperation<T, ?>> batch, BooleanSupplier hasTime) {
         Draft<T> draft = new Draft<>(format, cache, batch.size());
-        for (int i = 0; i < batch.size() && (i == 0 || (!draft.isFull() && hasTime.getAsBoolean())); i++) {
+        Throttle throttle = batch.size() == 1 ? null : batch.get(0).client().throttle();
+        int size = throttle == null ? batch.size() : Math.min(batch.size(), throttle.size.maxCalls());
+        long bytes = throttle == null ? Long.MAX_VALUE : throttle.size.maxBytes();
+        for (int i = 0; i < size && (i == 0 || (!draft.isFull(bytes) && hasTime.getAsBoolean())); i++) {
             ((BatchableOperation<T, ?>) batch.get(i)).addTo(draft);
             if (i > 0 && draft.isTooLarge()) {
                 return draft(batch.subList(0, i), hasTime); // a draft cannot undo an operation

@@ -70,9 +70,12 @@ final class Draft<T> {
         return headers;
     }
 
-    /** Returns whether another operation could exceed a limit of the commit. */
-    boolean isFull() {
-        return mutations.size() >= Limits.MAX_MUTATIONS || checks.size() >= Limits.MAX_MUTATIONS || isTooLarge();
+    /** Returns whether another operation could exceed a limit of the commit, or the payloads have the given size. */
+    boolean isFull(long bytes) {
+        return payloadBytes >= bytes
+                || mutations.size() >= Limits.MAX_MUTATIONS
+                || checks.size() >= Limits.MAX_MUTATIONS
+                || isTooLarge();
     }
 
     /** Returns whether the payloads exceed the size limit of a commit. */

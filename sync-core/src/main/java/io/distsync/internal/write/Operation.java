@@ -12,6 +12,7 @@ import io.distsync.time.Scheduler;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call to the store, with its outcome and its deadline. After the operation has been submitted, the caller
- * either blocks in {@link #await} or takes a {@link #future}.
+ * either blocks in {@link #await} or takes a {@link #future}. The class exceeds 400 lines because all ways in which a call ends
+ * compete for one field.
  *
  * @param <T> the type of the topic's values
  * @param <R> the type of the result
@@ -71,8 +73,8 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     private @Nullable HelpingWaiter waiter;
     private @Nullable Executor executor;
 
-    // Only the caller accesses the deadline.
-    private boolean hasDeadline;
+    // Only the caller writes the deadline.
+    private volatile boolean hasDeadline;
     private long deadlineNanos;
 
     Operation(TopicClient<T> client) {
@@ -93,6 +95,11 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     boolean isDelayedByContention() {
+        return false;
+    }
+
+    /** Returns whether the calls of others have used up the time of the operation. */
+    boolean isDelayedByOverload() {
         return false;
     }
 
@@ -177,8 +184,8 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     final void setDeadline(long nanos) {
-        hasDeadline = true;
         deadlineNanos = nanos;
+        hasDeadline = true;
     }
 
     /** Starts the timeout on first use, so an operation that never waits does not read the clock. */
@@ -297,10 +304,29 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         }
     }
 
+    /** Fails an unsent operation that has too little time left; see {@link Throttle#isLate}. Returns whether the operation is done. */
+    final boolean shedIfLate(Throttle.Moment moment) {
+        Throttle throttle = client.throttle();
+        if (throttle != null && hasDeadline && !isDone() && throttle.isLate(deadlineNanos, moment) && shed()) {
+            scheduleWakeUp();
+        }
+        return isDone();
+    }
+
+    private boolean shed() {
+        String message = client.describeTimeout(isDelayedByContention(), true) + "; it was not sent";
+        if (!transition(UNSENT, new Failure(new DeadlineExceededException(message)))) {
+            return false;
+        }
+        Objects.requireNonNull(client.throttle()).recordShed(client.givenName());
+        onDone();
+        return true;
+    }
+
     /** Cancels the operation because its deadline has passed. */
     private void expire() {
-        if (!isDone()) {
-            String timeout = client.describeTimeout(isDelayedByContention());
+        if (!isDone() && !(isDelayedByOverload() && shed())) {
+            String timeout = client.describeTimeout(isDelayedByContention(), false);
             String unsent = timeout + "; it was not sent";
             Throwable cause = client.lastFailure();
             cancel(

@@ -7,6 +7,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.context.RequestWindow;
 import io.distsync.internal.context.ServiceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,16 +24,28 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the type of the backend's reply
  * @param <R> the type of the result
  */
-final class ReadOperation<T, A, R> extends Operation<T, R> {
+final class ReadOperation<T, A, R> extends Operation<T, R> implements RequestWindow.WaitingCall {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(256));
 
     private final Supplier<CompletionStage<A>> request;
     private final Function<A, R> decoder;
+    private final @Nullable Throttle throttle;
+    private volatile boolean isWaiting;
     private int attempts; // needs no lock, because attempts never overlap
 
+    /** Creates an operation that never waits for the window. */
     ReadOperation(TopicClient<T> client, Supplier<CompletionStage<A>> request, Function<A, R> decoder) {
+        this(client, null, request, decoder);
+    }
+
+    private ReadOperation(
+            TopicClient<T> client,
+            @Nullable Throttle throttle,
+            Supplier<CompletionStage<A>> request,
+            Function<A, R> decoder) {
         super(client);
+        this.throttle = throttle;
         this.request = request;
         this.decoder = decoder;
         client.requireOpen();
@@ -40,21 +53,51 @@ final class ReadOperation<T, A, R> extends Operation<T, R> {
 
     /** Returns an operation that reads the selected entries. */
     static <T, R> ReadOperation<T, Page, R> of(TopicClient<T> client, Selection selection, Function<Page, R> decoder) {
-        return new ReadOperation<>(client, () -> client.read(selection), decoder);
+        return new ReadOperation<>(client, client.throttle(), () -> client.read(selection), decoder);
     }
 
     /** Sends the request and waits for the outcome. */
     R run() {
         markBlocking();
-        send();
+        enter();
         return await();
     }
 
     /** Sends the request. The executor, or else the dispatcher, completes the future. */
     CompletableFuture<R> start(@Nullable Executor executor) {
         continueOn(executor);
-        send();
+        enter();
         return future();
+    }
+
+    private void enter() {
+        isWaiting = throttle != null;
+        if (throttle == null || isDone() || throttle.enterRead(this)) {
+            isWaiting = false;
+            send();
+        }
+    }
+
+    @Override
+    public void onRoom(RequestWindow.Slot reserved) {
+        isWaiting = false;
+        reserved.release();
+        if (!shedIfLate(Throttle.Moment.READ)) {
+            send();
+        }
+    }
+
+    @Override
+    boolean isDelayedByOverload() {
+        return throttle != null && throttle.isCongested(throttle.reads);
+    }
+
+    @Override
+    void onDone() {
+        if (throttle != null && isWaiting) {
+            throttle.reads.leave(this);
+        }
+        super.onDone();
     }
 
     private void send() {
@@ -91,7 +134,7 @@ final class ReadOperation<T, A, R> extends Operation<T, R> {
         if (failure instanceof BackendUnavailableException || failure instanceof OutcomeUnknownException) {
             client().recordFailure(failure);
             ServiceContext context = client().context();
-            context.timer().schedule(() -> context.dispatcher().execute(this::send), BACKOFF.delay(attempts));
+            context.timer().schedule(() -> context.dispatcher().execute(this::enter), BACKOFF.delay(attempts));
         } else if (failure instanceof SyncException || failure instanceof IllegalArgumentException) {
             fail(failure);
         } else {

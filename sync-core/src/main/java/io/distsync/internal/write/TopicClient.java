@@ -13,15 +13,18 @@ import io.distsync.backend.Turns;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
+import io.distsync.internal.context.RequestWindow;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.message.Text;
+import io.distsync.version.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,7 @@ final class TopicClient<T> {
     private final TopicFormat<T> format;
     private final ServiceContext context;
     private final boolean traced;
+    private final @Nullable Throttle throttle;
 
     @SuppressWarnings("UnusedVariable") // only prevents garbage collection
     private final Object keptReachable;
@@ -52,6 +56,8 @@ final class TopicClient<T> {
         this.context = context;
         this.traced = context.tracing().isEnabled();
         this.keptReachable = keptReachable;
+        RequestWindow window = context.window();
+        this.throttle = window == null ? null : new Throttle(format.topic().name(), window, context);
     }
 
     TopicFormat<T> format() {
@@ -78,14 +84,28 @@ final class TopicClient<T> {
 
     // --- requests ---------------------------------------------------------------------------------------------------
 
+    /** Returns {@code null} if the requests have no {@linkplain ServiceContext#window() window}. */
+    @Nullable
+    Throttle throttle() {
+        return throttle;
+    }
+
+    /** Returns the number of calls that may share the next commit. */
+    int batchSize() {
+        return throttle == null ? Limits.MAX_MUTATIONS : throttle.size.maxCalls();
+    }
+
     CompletionStage<Page> read(Selection selection) {
-        return context.backend().read(format.topic().name(), selection);
+        Supplier<CompletionStage<Page>> request =
+                () -> context.backend().read(format.topic().name(), selection);
+        return throttle == null ? request.get() : throttle.read(request);
     }
 
     /** Sends the commit once. Any failure is reported through the future. */
     CompletableFuture<CommitResult> commit(Commit commit) {
         try {
-            return context.backend().commit(commit).toCompletableFuture();
+            return (throttle == null ? context.backend().commit(commit) : throttle.commit(commit, context.backend()))
+                    .toCompletableFuture();
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -136,6 +156,9 @@ final class TopicClient<T> {
     /** Records the failure of a request that will be retried. */
     void recordFailure(Throwable failure) {
         lastFailure = failure;
+        if (throttle != null) {
+            throttle.onFailure();
+        }
     }
 
     /** Returns the latest failure, or {@code null} if the store has replied since. */
@@ -160,8 +183,8 @@ final class TopicClient<T> {
         return contended;
     }
 
-    /** Returns a timeout message that names the topic, the store and the cause: an outage with its start, or contention. */
-    String describeTimeout(boolean delayedByContention) {
+    /** Returns a timeout message that names the topic, the store and the cause: an outage with its start, contention or overload. */
+    String describeTimeout(boolean delayedByContention, boolean isShed) {
         BackendInfo store = context.backend().info();
         StringBuilder text = new StringBuilder("topic '" + givenName() + "' in " + store.name() + ": no outcome within "
                 + Text.of(context.settings().timeout()));
@@ -181,6 +204,9 @@ final class TopicClient<T> {
                     .append(
                             " same entry. Look for long transactions, slow update functions, paused processes and slow connections,")
                     .append(" or spread the state over more keys");
+        }
+        if (isShed) {
+            text.append("; the node sheds load, because calls arrive faster than the store completes them (overload)");
         }
         return text.toString();
     }

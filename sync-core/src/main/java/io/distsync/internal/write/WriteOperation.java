@@ -4,6 +4,7 @@ import io.distsync.SyncTracing;
 import io.distsync.backend.Check;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.error.ConflictException;
+import io.distsync.error.DeadlineExceededException;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.SpanOutcomes;
@@ -127,6 +128,12 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
         return needsTurn || client().isContended();
     }
 
+    @Override
+    final boolean isDelayedByOverload() {
+        Throttle throttle = client().throttle();
+        return throttle != null && throttle.isCongested(throttle.writes);
+    }
+
     final void markUntraced() {
         untraced = true;
     }
@@ -150,6 +157,9 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
     @Override
     final void onDone() {
         super.onDone();
+        if (lock != null && failure() instanceof DeadlineExceededException) {
+            lock.dropWhile(Operation::isDone);
+        }
         if (span != SyncTracing.Span.NONE) {
             Throwable failure = failure();
             span.end(SpanOutcomes.ofCall(failure == null ? result() : null, failure), failure);

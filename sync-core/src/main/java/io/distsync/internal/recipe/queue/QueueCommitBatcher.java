@@ -77,7 +77,12 @@ final class QueueCommitBatcher {
 
     void submit(QueueWrite write) {
         backlog.add(write);
-        mailbox.post(this::sendBacklog);
+        mailbox.post(() -> {
+            if (inFlight && write instanceof Delete) {
+                queue.map().expedite();
+            }
+            sendBacklog();
+        });
     }
 
     /** Removes the join from the backlog. Returns {@code false} if the join has already been sent. */

@@ -8,6 +8,7 @@ import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.ViewAge;
 import io.distsync.internal.context.ListenerActivity;
+import io.distsync.internal.context.Shedding;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +84,10 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         List<Map<String, Object>> blocked = blockedListeners();
         if (!blocked.isEmpty()) {
             builder.withDetail("blockedListeners", blocked);
+        }
+        Instant overloadedSince = Shedding.on(service.backend()).since(time);
+        if (overloadedSince != null) { // The status stays, because a peak reaches all nodes at once.
+            builder.withDetail("overloadedSince", overloadedSince.toString());
         }
         if (unreachableSince != null) {
             builder.withDetail("unreachableSince", unreachableSince.toString());

@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.metrics;
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.boot.internal.restore.LossStatusSection;
+import io.distsync.internal.context.Shedding;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -30,6 +31,9 @@ final class BackendMeters implements MeterBinder {
                 .millis(this, BackendMeters::unreachableMillis)
                 .register(registry);
         SyncMeter.BACKEND_DATA_LOST.gauge(this, BackendMeters::dataLost).register(registry);
+        SyncMeter.CALLS_SHED
+                .counter(Shedding.on(service.backend()), Shedding::calls)
+                .register(registry);
         BackendInfo backend = service.status().backend();
         if (backend.broadcast() != null) {
             bindBroadcast(registry);

@@ -19,6 +19,11 @@ enum SyncMeter implements DocumentedMeter {
             null,
             "Number of updates that are waiting for their outcome",
             SyncTag.TOPIC),
+    CALLS_SHED(
+            "sync.calls.shed",
+            Meter.Type.COUNTER,
+            null,
+            "Number of reads and writes that failed as not applied because of overload"),
     CONFLICTS(
             "sync.conflicts",
             Meter.Type.COUNTER,

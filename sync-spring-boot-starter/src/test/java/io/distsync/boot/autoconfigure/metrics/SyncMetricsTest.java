@@ -19,6 +19,7 @@ import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.ManualTime;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.context.Shedding;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
@@ -60,6 +61,16 @@ class SyncMetricsTest {
             assertThat(meters.get("sync.commit.batch").summary().totalAmount()).isEqualTo(5);
             assertThat(meters.get("sync.commit.latency").timer().count()).isBetween(1L, 5L);
             assertThat(gauge("sync.updates.pending", "topic", "app_state")).isZero();
+        });
+    }
+
+    @Test
+    void shedCallsAreCounted() {
+        runner.run(context -> {
+            context.getBean(BackendMeters.class).bindTo(meters);
+            Shedding.on(context.getBean(SyncService.class).backend()).record("orders", TimeSource.system());
+
+            assertThat(meters.get("sync.calls.shed").functionCounter().count()).isOne();
         });
     }
 

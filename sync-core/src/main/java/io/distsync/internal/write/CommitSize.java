@@ -1,0 +1,71 @@
+package io.distsync.internal.write;
+
+import io.distsync.version.Limits;
+import java.util.concurrent.TimeUnit;
+
+/** Sizes the next commit of a topic by the time that the last one took (ADR 0067). Only the combiner uses it. */
+final class CommitSize {
+
+    /** The estimated size of a call's key and check. */
+    static final int CALL_BYTES = 256;
+
+    /** The round trip of a commit up to this size shows only the distance and the queue of the store. */
+    private static final long SMALL_BYTES = 2 << 10;
+
+    private static final long MIN_BYTES = 8 << 10;
+
+    /** The size while the speed of the store is unknown. It suffices for a full batch of small values. */
+    private static final long FIRST_BYTES = 96 << 10;
+
+    /** The time that the size of a commit may add to its round trip. */
+    private static final long TARGET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long TARGET_NANOS_IN_OVERLOAD = TARGET_NANOS / 4;
+
+    private long maxBytes = FIRST_BYTES;
+    private long bytesPerCall = CALL_BYTES;
+    private int callsWithoutConflict = Limits.MAX_MUTATIONS;
+    private long emptyNanos;
+    private long lastNanos;
+    private long repeatedNanos;
+
+    /** Returns the size at which a commit takes no further call. */
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    /** Returns the size of a batch, which should not read entries for calls that its commit cannot take. */
+    int maxCalls() {
+        return (int) Math.min(callsWithoutConflict, 1 + maxBytes / bytesPerCall);
+    }
+
+    /** Without overload, returns the shorter of the last two round trips, so that one pause of the store does not count. */
+    long roundTripNanos(boolean isOverloaded) {
+        return isOverloaded ? lastNanos : repeatedNanos;
+    }
+
+    /** Returns whether the size of the last commit has delayed it. */
+    boolean isSlow() {
+        return lastNanos - emptyNanos > TARGET_NANOS_IN_OVERLOAD;
+    }
+
+    void onReply(int calls, long valueBytes, long nanos, boolean isOverloaded) {
+        long bytes = valueBytes + (long) calls * CALL_BYTES;
+        boolean isSmall = bytes <= SMALL_BYTES;
+        emptyNanos = isSmall ? nanos : Math.min(emptyNanos, nanos);
+        double bytesPerNano = (double) bytes / Math.max(1, isSmall ? nanos : Math.max(nanos - emptyNanos, nanos / 2));
+        long fitting = (long) (bytesPerNano * (isOverloaded ? TARGET_NANOS_IN_OVERLOAD : TARGET_NANOS));
+        maxBytes = Math.max(fitting, (isSmall || calls == 1) && !isOverloaded ? FIRST_BYTES : MIN_BYTES);
+        bytesPerCall = bytes / calls;
+        repeatedNanos = Math.min(lastNanos, nanos);
+        lastNanos = nanos;
+        callsWithoutConflict = Math.min(
+                Limits.MAX_MUTATIONS,
+                callsWithoutConflict + 1 + (isOverloaded || isSlow() ? 0 : callsWithoutConflict / 4));
+    }
+
+    /** One outdated key fails a whole commit, so large commits of several nodes waste a saturated store on retries. */
+    void onWastedCommit(int calls) {
+        callsWithoutConflict = Math.max(1, calls / 2);
+    }
+}

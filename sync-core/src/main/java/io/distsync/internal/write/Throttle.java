@@ -1,0 +1,185 @@
+package io.distsync.internal.write;
+
+import io.distsync.TopicOwner.Trait;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Page;
+import io.distsync.backend.SyncBackend;
+import io.distsync.internal.context.RequestWindow;
+import io.distsync.internal.context.RequestWindow.Lane;
+import io.distsync.internal.context.RequestWindow.Slot;
+import io.distsync.internal.context.RequestWindow.WaitingCall;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.time.TimeSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which calls of one topic wait for the {@link RequestWindow}, which are shed, and how large a commit may be (ADR 0067). */
+final class Throttle {
+
+    /* Threads. Only the combiner uses the size of the commits. Any thread may call the other methods. */
+
+    /** The step before which a call can be shed. */
+    enum Moment {
+        READ,
+
+        /** A write joins a batch. */
+        BATCH,
+
+        /** Further writes wait behind the commit. */
+        FULL_COMMIT,
+
+        LAST_COMMIT
+    }
+
+    final Lane reads;
+    final Lane writes;
+    final CommitSize size = new CommitSize();
+
+    private final RequestWindow window;
+    private final TimeSource time;
+    private final long timeoutNanos;
+
+    /** Whether a recipe uses the topic in the background, such as for an election. */
+    private final boolean coordinates;
+
+    private final boolean isQueue;
+    private volatile long failedAt;
+
+    /** The round trip of the last commit, without the time in which its reply has waited for the combiner. */
+    private volatile long commitNanos;
+
+    Throttle(String topic, RequestWindow window, ServiceContext context) {
+        this.window = window;
+        this.reads = window.newLane();
+        this.writes = window.newLane();
+        this.time = context.time();
+        this.timeoutNanos = context.settings().timeout().toNanos();
+        this.coordinates = Trait.UNTRACED.appliesTo(topic);
+        this.isQueue = Trait.SHARED_METERS.appliesTo(topic);
+        this.failedAt = time.nanos() - timeoutNanos;
+    }
+
+    // --- waiting ----------------------------------------------------------------------------------------------------
+
+    /** See {@link Lane#enter}. Applications also read the topics of recipes, so only one read at a time goes ahead. */
+    boolean enterRead(WaitingCall read) {
+        return (coordinates && reads.hasNothingInFlight()) || reads.enter(read);
+    }
+
+    /**
+     * Returns the slot for which a batch must wait, or {@code null} if it may send.
+     *
+     * @param hasEntered whether the batch has already sent a request, whose result would become outdated during a wait
+     */
+    @Nullable
+    CompletableFuture<Slot> enterWrite(WriteOperation<?, ?> first, boolean hasEntered) {
+        boolean isAcquisition = isQueue && first instanceof CommitOperation<?> commit && commit.onlyAppends();
+        if ((coordinates && !isAcquisition) || ((hasEntered || first.needsTurn()) && !window.isFull())) {
+            return null;
+        }
+        CompletableFuture<Slot> reserved = new CompletableFuture<>();
+        return writes.enter(reserved::complete) ? null : reserved;
+    }
+
+    CompletionStage<Page> read(Supplier<CompletionStage<Page>> request) {
+        return send(reads.occupy(), request, page -> {
+            long bytes = 0;
+            for (Entry entry : page.entries()) {
+                bytes += entry.key().length() + Math.max(0, entry.payload().knownSize());
+            }
+            return bytes;
+        });
+    }
+
+    CompletionStage<CommitResult> commit(Commit commit, SyncBackend backend) {
+        long bytes = commit.payloadBytes() + (long) commit.mutations().size() * CommitSize.CALL_BYTES;
+        long sentAt = time.nanos();
+        return send(writes.occupy(bytes), () -> backend.commit(commit), reply -> {
+            commitNanos = time.nanos() - sentAt;
+            return bytes;
+        });
+    }
+
+    /** Sends a request, and keeps its slot until it ends. */
+    private static <R> CompletionStage<R> send(
+            Slot slot, Supplier<CompletionStage<R>> request, ToLongFunction<R> valueBytes) {
+        CompletionStage<R> stage;
+        try {
+            stage = request.get();
+        } catch (RuntimeException | Error e) {
+            slot.release();
+            throw e;
+        }
+        return stage.whenComplete((reply, failure) -> {
+            if (reply == null) {
+                slot.release();
+            } else {
+                slot.onReply(valueBytes.applyAsLong(reply));
+            }
+        });
+    }
+
+    // --- shedding ---------------------------------------------------------------------------------------------------
+
+    /** Records a failed request. The backlog of an outage is no overload. */
+    void onFailure() {
+        failedAt = time.nanos();
+    }
+
+    /**
+     * Returns whether a call has too little time for its request. During an overload, younger calls can use the store just as well, so
+     * a call starts only if it also has the time for a read and a retry. Otherwise, the end of a burst has the benefit of the doubt,
+     * because its request may be far smaller than the recent ones.
+     */
+    boolean isLate(long deadlineNanos, Moment moment) {
+        long now = time.nanos();
+        long remaining = deadlineNanos - now;
+        if (remaining > timeoutNanos / 2 || now - failedAt < timeoutNanos) {
+            return false;
+        }
+        boolean isOverloaded = isOverloaded();
+        long roundTrip =
+                Math.max(window.roundTripNanos(), moment == Moment.READ ? 0 : size.roundTripNanos(isOverloaded));
+        if (!isOverloaded) {
+            return remaining < roundTrip + roundTrip / 2
+                    && (moment == Moment.FULL_COMMIT || remaining < timeoutNanos / 6);
+        }
+        return switch (moment) {
+            case READ, BATCH -> remaining < Math.max(4 * roundTrip, timeoutNanos / 10);
+            case FULL_COMMIT, LAST_COMMIT -> remaining < 2 * roundTrip;
+        };
+    }
+
+    /** Returns whether a call that expires unsent in this lane has waited for the calls of others. */
+    boolean isCongested(Lane lane) {
+        return time.nanos() - failedAt >= timeoutNanos
+                && window.hasReplyWithin(timeoutNanos * 3 / 4)
+                && (lane.isCongested() || isOverloaded());
+    }
+
+    void recordShed(String topic) {
+        window.shedding().record(topic, time);
+    }
+
+    private boolean isOverloaded() {
+        return window.shedding().since(time) != null;
+    }
+
+    // --- the size of a commit ---------------------------------------------------------------------------------------
+
+    void onReply(int calls, Commit commit, CommitResult reply) {
+        boolean isOverloaded = isOverloaded();
+        size.onReply(calls, commit.payloadBytes(), commitNanos, isOverloaded);
+        if ((isOverloaded || size.isSlow())
+                && reply instanceof CommitResult.Conflict conflict
+                && 2 * conflict.failed().size() < commit.checks().size()
+                && window.isSaturated()) {
+            size.onWastedCommit(calls);
+        }
+    }
+}
