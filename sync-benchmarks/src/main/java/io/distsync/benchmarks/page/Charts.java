@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.function.DoubleFunction;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToDoubleBiFunction;
+import java.util.stream.Collectors;
 
 /** Draws the charts of the page as SVG. */
 final class Charts {
@@ -83,6 +84,38 @@ final class Charts {
                     FleetRow::slowestMillis,
                     MeasuredRow::round);
             top += SERIES_HEIGHT;
+        }
+        return chart.end();
+    }
+
+    /** Draws a line of the successful calls against the offered ones for each contender. The offered load has a logarithmic scale. */
+    static String byLoad(List<List<Peak.Result>> contenders) {
+        Charts chart =
+                new Charts("Successful calls against offered calls, as multiples of each contender's capacity", 290);
+        DoubleUnaryOperator x = factor -> 200 + 430 * Math.log10(factor);
+        DoubleUnaryOperator y = share -> 250 - 160 * share;
+        for (double tick : List.of(0.0, 0.5, 1.0)) {
+            chart.line(50, y.applyAsDouble(tick), x.applyAsDouble(10), y.applyAsDouble(tick));
+            chart.text(42, y.applyAsDouble(tick) + 4, "end", "black", String.valueOf(tick));
+        }
+        contenders
+                .get(0)
+                .forEach(peak -> chart.text(
+                        x.applyAsDouble(peak.factor()), 272, "middle", "black", Spread.format(peak.factor()) + " ×"));
+        for (int i = 0; i < contenders.size(); i++) {
+            List<Peak.Result> peaks = contenders.get(i);
+            String points = peaks.stream()
+                    .map(peak -> Math.round(x.applyAsDouble(peak.factor())) + ","
+                            + Math.round(y.applyAsDouble(peak.share())))
+                    .collect(Collectors.joining(" "));
+            chart.add("<polyline points='%s' fill='none' stroke='%s' stroke-width='3'/>", points, CONTENDERS.get(i));
+            Peak.Result last = peaks.get(peaks.size() - 1);
+            chart.text(
+                    x.applyAsDouble(last.factor()) + 10,
+                    y.applyAsDouble(last.share()) + 4,
+                    "start",
+                    "black",
+                    last.client().title);
         }
         return chart.end();
     }

@@ -32,6 +32,7 @@ public final class FiguresPage {
         NODES,
         FLEET,
         LOOPBACK,
+        OVERLOAD,
         IDLE;
 
         /** Returns the part with this name on the command line. */
@@ -80,6 +81,7 @@ public final class FiguresPage {
                         Figures.COST_HEADER,
                         fleets.others().stream().map(Figures::costRows));
             case LOOPBACK -> writeLoopback();
+            case OVERLOAD -> writeOverload();
             case IDLE ->
                 fill(
                         PERFORMANCE,
@@ -98,6 +100,34 @@ public final class FiguresPage {
         }
         fill(PERFORMANCE, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
         fill(PERFORMANCE, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
+    }
+
+    private void writeOverload() throws IOException {
+        List<Double> inTable = List.of(2.0, 10.0);
+        List<List<Peak.Result>> inChart = Stream.of(Peak.Client.REDIS, Peak.Client.LETTUCE)
+                .map(client -> peaks(client, List.of(0.5, 1.0, 2.0, 10.0)))
+                .toList();
+        Stream<List<Peak.Result>> others = Stream.of(Peak.Client.KAFKA, Peak.Client.POSTGRES, Peak.Client.RAFT)
+                .map(client -> peaks(client, inTable));
+        fill(
+                PERFORMANCE,
+                "overload",
+                Peak.HEADER,
+                Stream.concat(inChart.stream(), others)
+                        .flatMap(List::stream)
+                        .filter(peak -> inTable.contains(peak.factor()))
+                        .map(Peak.Result::markdown));
+        Files.writeString(PAGES.resolve("performance-overload.svg"), Charts.byLoad(inChart));
+    }
+
+    private List<Peak.Result> peaks(Peak.Client client, List<Double> factors) {
+        List<Peak.Result> peaks = new ArrayList<>();
+        for (double factor : factors) {
+            Peak.Result peak = Peak.measure(client, factor, Duration.ofMillis(600L * percent));
+            out.println(peak.markdown());
+            peaks.add(peak);
+        }
+        return peaks;
     }
 
     private void writeNodes() throws IOException {

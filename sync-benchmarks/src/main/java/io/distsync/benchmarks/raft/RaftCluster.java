@@ -22,13 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Three members with the default settings. They run in this JVM, but have their own directories and connections. */
-final class RaftCluster {
+public final class RaftCluster {
 
     private final Fixture fixture;
     private final List<RaftSyncBackend> members;
     private int nodes;
 
-    RaftCluster(Fixture fixture) {
+    /** Starts the members. */
+    public RaftCluster(Fixture fixture) {
         this.fixture = fixture;
         Path directory = fixture.directory();
         Map<String, Integer> ports =
@@ -56,7 +57,8 @@ final class RaftCluster {
         return ServiceJournal.open(fixture, service());
     }
 
-    SyncService service() {
+    /** Returns a service on the next member. */
+    public SyncService service() {
         return fixture.service(nextMember());
     }
 
