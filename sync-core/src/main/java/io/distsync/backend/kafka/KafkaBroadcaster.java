@@ -54,12 +54,14 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     private boolean closed;
 
     /** The parts that need Kafka clients. */
-    private record Components(Admin admin, KafkaTopics kafkaTopics, Publisher publisher, RecordFeed feed) {
+    private record Components(
+            Admin admin, BrokerHeartbeat heartbeat, KafkaTopics kafkaTopics, Publisher publisher, RecordFeed feed) {
 
         /** Closes every part, even after a failure or an interrupt, and then restores the interrupt status. */
         void close() {
             boolean interrupted = Thread.interrupted();
-            Duration timeout = kafkaTopics.isReachable() ? FLUSH_TIMEOUT : Duration.ZERO;
+            Duration timeout = heartbeat.isReachable() ? FLUSH_TIMEOUT : Duration.ZERO;
+            heartbeat.close();
             kafkaTopics.close();
             for (Runnable step :
                     List.<Runnable>of(feed::close, () -> publisher.close(timeout), () -> admin.close(timeout))) {
@@ -135,11 +137,13 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             }
             throw e;
         }
-        KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, time, startedAt, this::ready);
-        Publisher publisher = new Publisher(producer, clients::producer, kafkaTopics, outbox, scheduler, time);
+        BrokerHeartbeat heartbeat = new BrokerHeartbeat(admin, settings.heartbeat(), scheduler, time, startedAt);
+        KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, heartbeat, this::ready);
+        Publisher publisher =
+                new Publisher(producer, clients::producer, kafkaTopics, heartbeat, outbox, scheduler, time);
         RecordFeed feed =
                 new RecordFeed(clients::consumer, admin, kafkaTopics, outbox, scheduler, clients.maxRecordBytes());
-        Components made = new Components(admin, kafkaTopics, publisher, feed);
+        Components made = new Components(admin, heartbeat, kafkaTopics, publisher, feed);
         feed.start();
         if (publish(made)) {
             var unused = kafkaTopics
@@ -148,6 +152,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
                             .map(publisher::prepare)
                             .toArray(CompletableFuture[]::new)))
                     .thenAccept(firstInspection::complete);
+            heartbeat.beat();
             kafkaTopics.start();
         } else {
             made.close();
@@ -229,7 +234,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
         String topicProblem = now.kafkaTopics().problem();
         return new Broadcast(
                 "kafka",
-                now.kafkaTopics().unreachableSince(),
+                now.heartbeat().unreachableSince(),
                 Math.max(outbox.waiting(), now.publisher().inFlight()),
                 Stream.of(topicProblem, now.publisher().problem(), now.feed().problem(), outbox.problem())
                         .filter(Objects::nonNull)
@@ -250,7 +255,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     @Override
     public boolean isAble() {
         Components now = components;
-        return now != null && now.kafkaTopics().isReachable() && now.publisher().isAble();
+        return now != null && now.heartbeat().isReachable() && now.publisher().isAble();
     }
 
     @Override
@@ -262,7 +267,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     @Override
     public boolean brings(String topic) {
         Components now = components;
-        return now != null && now.kafkaTopics().isReachable() && now.feed().brings(topic);
+        return now != null && now.heartbeat().isReachable() && now.feed().brings(topic);
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.distsync.backend.kafka;
 
 import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -29,16 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the Kafka topics of a backend. Creates missing Kafka topics, corrects or rejects settings that would lose
- * records, and sends heartbeats to the brokers.
- *
- * <p>This class exceeds 400 lines because the steps of an inspection share the state of their Kafka topic.
+ * Manages the Kafka topics of a backend. Creates missing Kafka topics, and corrects or rejects settings that would lose
+ * records.
  */
 final class KafkaTopics {
 
     /*
      * Threads. Each Kafka topic has one sequence of inspections, which alternates between the scheduler and the admin
-     * client's thread. The monitor guards changes of reachability. Other threads read volatile fields.
+     * client's thread. Other threads read volatile fields.
      */
 
     private static final Logger log = LoggerFactory.getLogger(KafkaTopics.class);
@@ -116,18 +111,16 @@ final class KafkaTopics {
         }
     }
 
-    private final Admin admin;
     private final TopicAdmin topics;
     private final TopicNames names;
     private final Settings settings;
     private final TopicSettings topicSettings;
     private final Scheduler scheduler;
-    private final TimeSource time;
+    private final BrokerHeartbeat heartbeat;
     private final Duration refresh;
     private final Listener listener;
     private final Map<String, KafkaTopic> kafkaTopics = new LinkedHashMap<>();
     private final CompletableFuture<Void> firstInspection = new CompletableFuture<>();
-    private volatile @Nullable Instant unreachableSince;
     private volatile boolean closed;
 
     KafkaTopics(
@@ -135,19 +128,16 @@ final class KafkaTopics {
             TopicNames names,
             Settings settings,
             Scheduler scheduler,
-            TimeSource time,
-            @Nullable Instant unreachableSince,
+            BrokerHeartbeat heartbeat,
             Listener listener) {
-        this.admin = admin;
         topics = new TopicAdmin(admin);
         this.names = names;
         this.settings = settings;
         topicSettings = new TopicSettings(settings.maxRecordBytes(), settings.retention());
         this.scheduler = scheduler;
-        this.time = time;
+        this.heartbeat = heartbeat;
         Duration beats = settings.heartbeat().multipliedBy(BEATS_TO_REFRESH);
         refresh = beats.compareTo(LONGEST_REFRESH) < 0 ? beats : LONGEST_REFRESH;
-        this.unreachableSince = unreachableSince;
         this.listener = listener;
         names.all()
                 .forEach(name -> kafkaTopics.put(
@@ -155,7 +145,8 @@ final class KafkaTopics {
     }
 
     void start() {
-        heartbeat();
+        // Startup does not wait for an unreachable broker.
+        heartbeat.firstFailure().thenAccept(firstInspection::complete);
         kafkaTopics.values().forEach(this::inspect);
     }
 
@@ -170,16 +161,6 @@ final class KafkaTopics {
                 .filter(target -> target.partitions > 0)
                 .map(KafkaTopic::name)
                 .toList();
-    }
-
-    /** Returns the start of the current outage, or {@code null} if a broker responds. */
-    @Nullable
-    Instant unreachableSince() {
-        return unreachableSince;
-    }
-
-    boolean isReachable() {
-        return unreachableSince == null;
     }
 
     /** Returns the reasons why Kafka topics are unusable, or {@code null}. */
@@ -197,50 +178,10 @@ final class KafkaTopics {
         return firstInspection;
     }
 
-    // --- the brokers ------------------------------------------------------------------------------------------------
-
-    private void heartbeat() {
-        if (closed) {
-            return;
-        }
-        int timeout = (int) Math.max(settings.heartbeat().toMillis() * 2, 100);
-        CompletionStage<?> response = admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeout))
-                .nodes()
-                .toCompletionStage();
-        response.whenComplete((nodes, failure) -> {
-            onHeartbeat(failure);
-            scheduler.schedule(this::heartbeat, settings.heartbeat());
-        });
-    }
-
     /** Stops all requests. Call this before closing the admin client. */
     void close() {
         closed = true;
     }
-
-    private synchronized void onHeartbeat(@Nullable Throwable failure) {
-        if (closed) {
-            return;
-        }
-        if (failure == null) {
-            if (unreachableSince != null) {
-                unreachableSince = null;
-                KafkaLogEvent.BROADCAST_CONNECTED.on(log).log("Connected to Kafka");
-            }
-            return;
-        }
-        firstInspection.complete(null); // Startup does not wait for an unreachable broker.
-        if (unreachableSince == null) {
-            unreachableSince = time.instant();
-            KafkaLogEvent.BROADCAST_UNREACHABLE
-                    .on(log)
-                    .log(
-                            "Kafka is unreachable ({}); commits continue, and subscriptions read changes from Redis",
-                            failure.toString());
-        }
-    }
-
-    // --- topics -----------------------------------------------------------------------------------------------------
 
     private String nameToCreate(String usualName) {
         return names.isTaken(usualName) ? names.alternative(usualName) : usualName;
@@ -422,7 +363,7 @@ final class KafkaTopics {
         } else { // too few brokers at the moment, or none
             log.debug("Failed to inspect Kafka topic {}", target.name, cause);
             target.failures++;
-            if (target.failures >= FAILURES_BEFORE_REPORT && isReachable() && target.partitions == 0) {
+            if (target.failures >= FAILURES_BEFORE_REPORT && heartbeat.isReachable() && target.partitions == 0) {
                 target.problem = "Kafka topic " + target.name + " cannot be used yet: " + cause;
             }
         }

@@ -292,17 +292,19 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                 Scheduler scheduler = Scheduler.threaded("looks");
                 MockProducer<byte[], byte[]> producer = new MockProducer<>(
                         false, new RoundRobinPartitioner(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            BrokerHeartbeat heartbeat =
+                    new BrokerHeartbeat(admin, Duration.ofSeconds(1), scheduler, TimeSource.system(), null);
             KafkaTopics targets = new KafkaTopics(
                     admin,
                     new TopicNames("", Set.of()),
                     new KafkaTopics.Settings(true, 1, null, null, 1_000_000, Duration.ofSeconds(1)),
                     scheduler,
-                    TimeSource.system(),
-                    null,
+                    heartbeat,
                     target -> {});
             targets.start();
             targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
-            Publisher publisher = new Publisher(producer, () -> producer, targets, redisOnly.outbox(), time, time);
+            Publisher publisher =
+                    new Publisher(producer, () -> producer, targets, heartbeat, redisOnly.outbox(), time, time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
             test.run(publisher, producer, redisOnly.outbox(), time);
