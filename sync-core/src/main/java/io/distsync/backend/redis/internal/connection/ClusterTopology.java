@@ -12,11 +12,14 @@ import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,12 +32,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The topology of a Redis Cluster, with one {@link Server} for each primary. It reads the slot map every 30 seconds,
  * and soon after a redirection or a connection failure.
+ *
+ * <p>An outage lasts while any slot lacks a connected server, and the slot map is then read twice a second. The servers
+ * alone cannot tell this, because a failed primary leaves the map before its successor enters it.
  */
 public final class ClusterTopology implements Topology {
 
     /*
      * Threads. The driver reads the slot map. The scheduler thread applies it, and only that thread adds and removes
-     * servers. It replaces `slots` as a whole, so callers read the array without a lock.
+     * servers. It replaces `slots` as a whole, so callers read the array without a lock. The monitor makes
+     * a new slot map and the state of the outage change together.
      */
 
     private static final Logger log = LoggerFactory.getLogger(ClusterTopology.class);
@@ -51,7 +58,7 @@ public final class ClusterTopology implements Topology {
     private final Function<RedisURI, Server> serverFactory;
     private final Runnable onSlotMap;
     private final Scheduler scheduler;
-    private final Instant startedAt;
+    private final TimeSource time;
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final CompletableFuture<Void> initialized = new CompletableFuture<>();
@@ -59,6 +66,8 @@ public final class ClusterTopology implements Topology {
     private volatile Map<String, Server> servers = Map.of();
     private volatile @Nullable Throwable refreshFailure;
     private volatile boolean closed;
+    private volatile int slotsWithoutServer = SlotHash.SLOT_COUNT;
+    private @Nullable Instant outageSince;
 
     // The numbers of the newest started read and of the newest finished read. Only the scheduler thread uses them.
     private long startedRefresh;
@@ -82,13 +91,14 @@ public final class ClusterTopology implements Topology {
         this.serverFactory = serverFactory;
         this.onSlotMap = onSlotMap;
         this.scheduler = scheduler;
-        startedAt = time.instant();
+        this.time = time;
+        outageSince = time.instant();
     }
 
     @Override
     public void start() {
         scheduler.schedule(this::refresh, Duration.ZERO);
-        scheduler.schedule(this::refreshRegularly, OUTAGE_REFRESH_INTERVAL);
+        scheduler.schedule(() -> refreshRegularly(0), OUTAGE_REFRESH_INTERVAL);
     }
 
     @Override
@@ -108,11 +118,12 @@ public final class ClusterTopology implements Topology {
         }
     }
 
-    private void refreshRegularly() {
+    private void refreshRegularly(long tick) {
         if (!closed) {
-            refresh();
-            scheduler.schedule(
-                    this::refreshRegularly, unreachableSince() == null ? REFRESH_INTERVAL : OUTAGE_REFRESH_INTERVAL);
+            if (unreachableSince() != null || tick % REFRESH_INTERVAL.dividedBy(OUTAGE_REFRESH_INTERVAL) == 0) {
+                refresh();
+            }
+            scheduler.schedule(() -> refreshRegularly(tick + 1), OUTAGE_REFRESH_INTERVAL);
         }
     }
 
@@ -197,8 +208,12 @@ public final class ClusterTopology implements Topology {
             node.forEachSlot(slot -> newSlots[slot] = server);
         }
         Map<String, Server> before = servers;
-        servers = Map.copyOf(primaries);
-        slots = newSlots;
+        synchronized (this) {
+            outageSince = unreachableSince(); // A server that leaves the map hands over the start of its outage.
+            servers = Map.copyOf(primaries);
+            slots = newSlots;
+            slotsWithoutServer = Collections.frequency(Arrays.asList(newSlots), null);
+        }
         if (closed) {
             for (Server server : added) {
                 var unused = server.close(); // close() may have missed this server, and calls may be waiting for it
@@ -217,15 +232,17 @@ public final class ClusterTopology implements Topology {
     }
 
     @Override
-    public @Nullable Instant unreachableSince() {
-        Map<String, Server> all = servers;
-        return all.isEmpty()
-                ? startedAt
-                : all.values().stream()
-                        .map(Server::unreachableSince)
-                        .filter(Objects::nonNull)
-                        .min(Instant::compareTo)
-                        .orElse(null);
+    public synchronized @Nullable Instant unreachableSince() {
+        Optional<Instant> oldest = servers.values().stream()
+                .map(Server::unreachableSince)
+                .filter(Objects::nonNull)
+                .min(Instant::compareTo);
+        if (oldest.isEmpty() && slotsWithoutServer == 0) {
+            outageSince = null;
+        } else if (outageSince == null) {
+            outageSince = oldest.orElseGet(time::instant);
+        }
+        return outageSince;
     }
 
     @Override
@@ -238,6 +255,9 @@ public final class ClusterTopology implements Topology {
         Map<String, String> details = new LinkedHashMap<>();
         Map<String, Server> all = servers;
         details.put("masters", String.valueOf(all.size()));
+        if (slotsWithoutServer > 0) {
+            details.put("slotsWithoutMaster", String.valueOf(slotsWithoutServer));
+        }
         all.values().forEach(server -> details.putAll(server.details()));
         return details;
     }

@@ -41,7 +41,7 @@ public interface Topology {
     /** Schedules a read of the slot map, because a server may have lost its slots. */
     void refreshSoon();
 
-    /** Returns the start of the oldest current outage, or {@code null} while all servers are connected. */
+    /** Returns the start of the current outage, or {@code null} while each slot has a connected server. */
     @Nullable
     Instant unreachableSince();
 
