@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Until the map is closed, the adapter also reads the head of the topic every two seconds. After a failover of the store,
  * it compares the remembered keys with the store, and calls the handler on a background thread for those that differ. That thread
- * also retries the keys that the handler has refused or that cannot be decoded. In Kafka mode, such a key degrades the health.
+ * also retries the keys that the handler has refused or that cannot be decoded. In Kafka mode, this includes the keys of
+ * records whose listener has failed outside the adapter, and each such key degrades the health.
  *
  * <p>Only the headers of a record are used, so the deserializers of the application do not matter. Calls to the handler never overlap.
  *
@@ -101,7 +102,8 @@ public final class LatestStates<V> {
         this.handler = Objects.requireNonNull(handler, "handler");
         this.context = map instanceof RecipeMap<V> own ? own.context() : null;
         this.ahead = new ReadAhead<>(map.topic().name());
-        this.status = AdapterStatus.open(map.topic().name(), context == null ? null : context.backend());
+        this.status = new AdapterStatus(
+                map.topic().name(), context == null ? null : context.backend(), this::onListenerFailure);
     }
 
     /**
@@ -117,6 +119,7 @@ public final class LatestStates<V> {
 
     static <V> LatestStates<V> of(SyncMap<V> map, BiConsumer<String, Versioned<V>> handler, Executor later) {
         LatestStates<V> states = new LatestStates<>(map, handler, later);
+        states.status.open();
         states.checkLater();
         return states;
     }
@@ -131,11 +134,11 @@ public final class LatestStates<V> {
      * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
      */
     public void accept(ConsumerRecord<?, ?> record) {
-        ChangedKey change = changeOf(record);
+        ChangedKey change = ChangedKey.of(record, map.topic().name());
         if (change == null) {
             return;
         }
-        ListenerRetries.setUnlimited(true);
+        status.called();
         lock.lock();
         try {
             Delivery last = deliveries.get(change.key());
@@ -147,12 +150,20 @@ public final class LatestStates<V> {
         }
     }
 
-    private @Nullable ChangedKey changeOf(ConsumerRecord<?, ?> record) {
+    /** The record may not have arrived, or its transaction may have undone the delivery. */
+    private boolean onListenerFailure(ConsumerRecord<?, ?> record, Throwable failure) {
+        ChangedKey change = ChangedKey.of(record, map.topic().name());
+        if (change == null) {
+            return false;
+        }
+        lock.lock();
         try {
-            return ChangedKey.of(record, map.topic().name());
-        } catch (IllegalArgumentException malformed) {
-            ListenerRetries.setUnlimited(false); // The record would block its partition forever.
-            throw malformed;
+            if (!status.hasFailed(change.key())) { // The adapter's own report is more exact.
+                fail(change.key(), failure);
+            }
+            return true;
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
+import org.springframework.kafka.support.KafkaUtils;
 
 /**
- * The topic of a {@code LatestStates}, and the keys whose state it has failed to deliver. An adapter is not a bean, so this class
+ * The topic and the listener of a {@code LatestStates}, and the keys whose state it has failed to deliver. An adapter is not a bean, so this class
  * lists those of the JVM. Thread-safe.
  */
 public final class AdapterStatus {
@@ -20,24 +24,51 @@ public final class AdapterStatus {
 
     private final String topic;
     private final @Nullable SyncBackend backend;
+    private final BiPredicate<ConsumerRecord<?, ?>, Throwable> onListenerFailure;
+
+    /** The consumer groups that have called the adapter. */
+    private final Set<String> groups = ConcurrentHashMap.newKeySet();
 
     /** The class of each key's last failure. The key that failed longest ago comes first. */
     private final Map<String, String> failures = new LinkedHashMap<>();
 
-    private AdapterStatus(String topic, @Nullable SyncBackend backend) {
+    /**
+     * Creates a status that is not listed yet.
+     *
+     * @param backend the backend of the adapter's map, if it is known
+     * @param onListenerFailure takes a failed record, and returns whether it belongs to the topic. It throws an {@link
+     *     IllegalArgumentException} if the record is malformed.
+     */
+    public AdapterStatus(
+            String topic,
+            @Nullable SyncBackend backend,
+            BiPredicate<ConsumerRecord<?, ?>, Throwable> onListenerFailure) {
         this.topic = topic;
         this.backend = backend;
+        this.onListenerFailure = onListenerFailure;
+    }
+
+    /** Lists the adapter until it is closed or unreachable. */
+    public void open() {
+        OPEN.add(this);
+    }
+
+    /** Notes that the listener of this thread uses the adapter. Its records must not be skipped, even if the map is closed. */
+    public void called() {
+        open();
+        String group = KafkaUtils.getConsumerGroupId();
+        if (group != null) {
+            groups.add(group);
+        }
     }
 
     /**
-     * Lists an adapter until it is closed or unreachable.
-     *
-     * @param backend the backend of the adapter's map, if it is known
+     * Reports a failure of this thread's listener, and returns whether the adapter needs the record. Until the first call of the
+     * adapter, any listener may be its own.
      */
-    public static AdapterStatus open(String topic, @Nullable SyncBackend backend) {
-        AdapterStatus status = new AdapterStatus(topic, backend);
-        OPEN.add(status);
-        return status;
+    boolean listenerFailed(ConsumerRecord<?, ?> record, Throwable failure) {
+        String group = KafkaUtils.getConsumerGroupId();
+        return (group == null || groups.isEmpty() || groups.contains(group)) && onListenerFailure.test(record, failure);
     }
 
     static List<AdapterStatus> all() {
@@ -59,6 +90,11 @@ public final class AdapterStatus {
         String previous = failures.remove(key);
         failures.put(key, kind);
         return !kind.equals(previous);
+    }
+
+    /** Returns whether the key has failed since its last delivery. */
+    public synchronized boolean hasFailed(String key) {
+        return failures.containsKey(key);
     }
 
     /** Ends the failure of a key, if it has one. */

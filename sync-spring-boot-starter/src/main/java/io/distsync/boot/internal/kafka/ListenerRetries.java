@@ -1,7 +1,11 @@
 package io.distsync.boot.internal.kafka;
 
 import io.distsync.internal.log.LogEvent;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -22,27 +26,26 @@ import org.springframework.util.backoff.ExponentialBackOff;
 
 /**
  * Keeps a listener container from skipping the records of a {@code LatestStates}, as it would after ten immediate attempts.
- * Containers without an error handler receive one that differs from Spring Kafka's default only on the consumer threads that
- * have used the adapter. The thread decides, and not the exception, because a transaction can fail after the adapter returns.
+ * Containers without an error handler receive one that differs from Spring Kafka's default only for the records that an
+ * adapter needs. The record decides, and not the exception, because a transaction can fail before and after the adapter.
  */
 public final class ListenerRetries implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(ListenerRetries.class);
+
+    /** Whether an adapter needs the record that has just failed on this thread. A back-off does not receive the record. */
     private static final ThreadLocal<Boolean> UNLIMITED = ThreadLocal.withInitial(() -> false);
+
     private static final long FIRST_PAUSE_MILLIS = 10;
     private static final long LONGEST_PAUSE_MILLIS = 10_000;
     private static final int MAX_CAUSES = 100;
 
     private final Iterable<KafkaListenerEndpointRegistry> registries;
+    private final Set<MessageListenerContainer> installed = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile boolean running;
 
     ListenerRetries(Iterable<KafkaListenerEndpointRegistry> registries) {
         this.registries = registries;
-    }
-
-    /** Sets whether the container of the calling consumer thread repeats failed records without a limit. */
-    public static void setUnlimited(boolean value) {
-        UNLIMITED.set(value);
     }
 
     /**
@@ -68,16 +71,18 @@ public final class ListenerRetries implements SmartLifecycle {
 
     @Override
     public void start() {
-        registries.forEach(registry -> registry.getListenerContainers().forEach(ListenerRetries::install));
+        registries.forEach(registry -> registry.getListenerContainers().forEach(this::install));
         running = true;
     }
 
-    private static void install(MessageListenerContainer candidate) {
-        if (candidate instanceof AbstractMessageListenerContainer<?, ?> container
-                && container.getCommonErrorHandler() == null
-                && !isTransactional(container.getContainerProperties())) {
+    private void install(MessageListenerContainer candidate) {
+        if (!(candidate instanceof AbstractMessageListenerContainer<?, ?> container) || !installed.add(container)) {
+            return;
+        }
+        ListenerFailures.observe(container);
+        if (container.getCommonErrorHandler() == null && !isTransactional(container.getContainerProperties())) {
             DefaultErrorHandler handler = new DefaultErrorHandler(ListenerRetries::startBackOff);
-            handler.setRetryListeners(new FailureLog());
+            handler.setRetryListeners(new FailedAttempts());
             container.setCommonErrorHandler(handler);
         }
     }
@@ -89,12 +94,12 @@ public final class ListenerRetries implements SmartLifecycle {
     }
 
     private static BackOffExecution startBackOff() {
-        if (!UNLIMITED.get()) {
-            return SeekUtils.DEFAULT_BACK_OFF.start();
-        }
-        ExponentialBackOff unlimited = new ExponentialBackOff(FIRST_PAUSE_MILLIS, 1.5);
-        unlimited.setMaxInterval(LONGEST_PAUSE_MILLIS);
-        return unlimited.start();
+        UNLIMITED.remove(); // A batch takes its first pause before it reports the attempt.
+        ExponentialBackOff pauses = new ExponentialBackOff(FIRST_PAUSE_MILLIS, 1.5);
+        pauses.setMaxInterval(LONGEST_PAUSE_MILLIS);
+        BackOffExecution unlimited = pauses.start();
+        BackOffExecution usual = SeekUtils.DEFAULT_BACK_OFF.start();
+        return () -> (UNLIMITED.get() ? unlimited : usual).nextBackOff();
     }
 
     @Override
@@ -113,12 +118,24 @@ public final class ListenerRetries implements SmartLifecycle {
         return Integer.MIN_VALUE;
     }
 
-    /** Spring Kafka logs the cause of a failure only when it gives up. */
-    private static final class FailureLog implements RetryListener {
+    /** Decides anew after each attempt, and logs the cause, which Spring Kafka does only when it gives up. */
+    private static final class FailedAttempts implements RetryListener {
 
         @Override
         public void failedDelivery(ConsumerRecord<?, ?> record, @Nullable Exception failure, int attempt) {
+            failed(List.of(record), failure, attempt);
+        }
+
+        @Override
+        public void failedDelivery(ConsumerRecords<?, ?> records, Exception failure, int attempt) {
+            failed(records, failure, attempt);
+        }
+
+        private static void failed(
+                Iterable<? extends ConsumerRecord<?, ?>> records, @Nullable Exception failure, int attempt) {
+            UNLIMITED.set(failure != null && ListenerFailures.report(records, failure));
             if (UNLIMITED.get() && LogEvent.shouldLogOccurrence(attempt)) {
+                ConsumerRecord<?, ?> record = records.iterator().next();
                 LogEvent.LISTENER_RECORD_REPEATED
                         .on(log)
                         .setCause(failure)
@@ -128,13 +145,6 @@ public final class ListenerRetries implements SmartLifecycle {
                                 record.topic(),
                                 record.partition(),
                                 record.offset());
-            }
-        }
-
-        @Override
-        public void failedDelivery(ConsumerRecords<?, ?> records, Exception failure, int attempt) {
-            if (!records.isEmpty()) {
-                failedDelivery(records.iterator().next(), failure, attempt);
             }
         }
     }
