@@ -38,7 +38,11 @@ class RedisClusterCrashTest {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<SyncService> nodes = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // Each test calls start().
     private RedisServer primary;
+
+    @SuppressWarnings("NullAway.Init") // Each test calls start().
     private RedisServer replica;
 
     @AfterEach

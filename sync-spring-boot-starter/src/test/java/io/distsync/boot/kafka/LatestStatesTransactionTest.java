@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -72,7 +73,7 @@ class LatestStatesTransactionTest {
         final Set<String> keys = ConcurrentHashMap.newKeySet();
         final Set<String> keysInTransactions = ConcurrentHashMap.newKeySet();
         final AtomicInteger refusals = new AtomicInteger();
-        volatile RuntimeException failure = new IllegalStateException("the database is down");
+        volatile @Nullable RuntimeException failure = new IllegalStateException("the database is down");
 
         Database() {
             super("jdbc:h2:mem:");
