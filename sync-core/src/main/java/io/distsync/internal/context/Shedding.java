@@ -47,7 +47,7 @@ public final class Shedding {
         overload = new Overload(Objects.requireNonNullElseGet(since(time), time::instant), now);
         calls.incrementAndGet();
         if (last == null || now - last.lastCallAt() > QUIET_NANOS) {
-            LogEvent.OVERLOADED
+            LogEvent.LOAD_SHEDDING
                     .on(log)
                     .log(
                             "The node sheds load, beginning with a call to topic '{}': calls arrive faster than the store completes"
