@@ -12,8 +12,7 @@ import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * The topology of a Redis Cluster, with one {@link Server} for each primary. It reads the slot map every 30 seconds,
  * and soon after a redirection or a connection failure.
  *
- * <p>An outage lasts while any slot lacks a connected server, and the slot map is then read twice a second. The servers
+ * <p>An outage lasts while any assigned slot lacks a connected server, and the slot map is then read twice a second. The servers
  * alone cannot tell this, because a failed primary leaves the map before its successor enters it.
  */
 public final class ClusterTopology implements Topology {
@@ -61,6 +60,10 @@ public final class ClusterTopology implements Topology {
     private final TimeSource time;
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
+
+    /** The slots that have had a primary. A cluster may leave others unassigned on purpose. */
+    private final BitSet assigned = new BitSet();
+
     private final CompletableFuture<Void> initialized = new CompletableFuture<>();
     private volatile @Nullable Server[] slots = new Server[SlotHash.SLOT_COUNT];
     private volatile Map<String, Server> servers = Map.of();
@@ -190,6 +193,7 @@ public final class ClusterTopology implements Topology {
         Map<String, Server> primaries = new HashMap<>();
         Set<Server> added = new HashSet<>();
         for (RedisClusterNode node : partitions) {
+            node.forEachSlot(assigned::set);
             if (node.hasNoSlots() || node.is(RedisClusterNode.NodeFlag.FAIL)) {
                 continue;
             }
@@ -212,7 +216,8 @@ public final class ClusterTopology implements Topology {
             outageSince = unreachableSince(); // A server that leaves the map hands over the start of its outage.
             servers = Map.copyOf(primaries);
             slots = newSlots;
-            slotsWithoutServer = Collections.frequency(Arrays.asList(newSlots), null);
+            slotsWithoutServer = (int)
+                    assigned.stream().filter(slot -> newSlots[slot] == null).count();
         }
         if (closed) {
             for (Server server : added) {
@@ -237,7 +242,7 @@ public final class ClusterTopology implements Topology {
                 .map(Server::unreachableSince)
                 .filter(Objects::nonNull)
                 .min(Instant::compareTo);
-        if (oldest.isEmpty() && slotsWithoutServer == 0) {
+        if (oldest.isEmpty() && slotsWithoutServer == 0 && !servers.isEmpty()) {
             outageSince = null;
         } else if (outageSince == null) {
             outageSince = oldest.orElseGet(time::instant);
