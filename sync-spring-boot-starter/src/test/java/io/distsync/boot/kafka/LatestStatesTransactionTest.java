@@ -210,7 +210,7 @@ class LatestStatesTransactionTest {
     }
 
     @Test
-    void recordOfAnotherTopicKeepsTheErrorHandlingOfSpring() {
+    void listenerOfAnAdapterAlsoRepeatsTheRecordsOfOtherTopics() {
         database.failure = null;
         runner(RecordListener.class).run(context -> {
             SyncService sync = context.getBean(SyncService.class);
@@ -218,13 +218,13 @@ class LatestStatesTransactionTest {
             eventually().until(() -> database.keys.size() == KEYS);
 
             database.failure = new IllegalStateException("the database is down");
-            sync.send(Topic.of("other", String.class), "skipped");
+            sync.send(Topic.of("other", String.class), "repeated");
             sync.map(STOCK).put("next", 0);
 
             eventually().until(() -> database.refusals.get() >= ATTEMPTS_OF_SPRING + 2);
-            assertThat(health(context).getDetails().get("latestStates"))
-                    .asString()
-                    .contains("failedKeys=1", "next");
+            assertThat(health(context).getDetails())
+                    .as("the next record has not been tried")
+                    .doesNotContainKey("latestStates");
             assertThat(context.getBean(Application.class).intercepted).hasValueGreaterThan(KEYS + ATTEMPTS_OF_SPRING);
         });
     }

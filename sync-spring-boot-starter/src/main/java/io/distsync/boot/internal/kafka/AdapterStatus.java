@@ -22,6 +22,8 @@ public final class AdapterStatus {
     private static final Set<AdapterStatus> OPEN =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+    private static final ThreadLocal<Boolean> CALLED = ThreadLocal.withInitial(() -> false);
+
     private final String topic;
     private final @Nullable SyncBackend backend;
     private final BiPredicate<ConsumerRecord<?, ?>, Throwable> onListenerFailure;
@@ -55,6 +57,7 @@ public final class AdapterStatus {
 
     /** Notes that the listener of this thread uses the adapter. Its records must not be skipped, even if the map is closed. */
     public void called() {
+        CALLED.set(true);
         open();
         String group = KafkaUtils.getConsumerGroupId();
         if (group != null) {
@@ -90,6 +93,11 @@ public final class AdapterStatus {
         String previous = failures.remove(key);
         failures.put(key, kind);
         return !kind.equals(previous);
+    }
+
+    /** Returns whether the listener of this thread has used an adapter. */
+    static boolean isCalledByThisThread() {
+        return CALLED.get();
     }
 
     /** Returns whether the key has failed since its last delivery. */

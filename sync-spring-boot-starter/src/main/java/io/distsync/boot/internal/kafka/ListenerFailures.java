@@ -24,10 +24,14 @@ final class ListenerFailures<K, V> implements RecordInterceptor<K, V>, BatchInte
         container.setBatchInterceptor(batches == null ? own : new CompositeBatchInterceptor<>(own, batches));
     }
 
-    /** Returns whether an adapter needs the records again. A second report of a failure has no further effect. */
-    static boolean report(Iterable<? extends ConsumerRecord<?, ?>> records, Exception failure) {
+    /**
+     * Returns whether the container must repeat the records. A second report of a failure has no further effect.
+     *
+     * @param repeatsAll whether that also applies to records that no adapter needs
+     */
+    static boolean report(Iterable<? extends ConsumerRecord<?, ?>> records, Exception failure, boolean repeatsAll) {
         Exception cause = Objects.requireNonNullElse(ErrorHandlingUtils.findRootCause(failure), failure);
-        boolean needed = false;
+        boolean needed = repeatsAll;
         boolean malformed = false;
         for (AdapterStatus adapter : AdapterStatus.all()) {
             for (ConsumerRecord<?, ?> record : records) {
@@ -53,11 +57,11 @@ final class ListenerFailures<K, V> implements RecordInterceptor<K, V>, BatchInte
 
     @Override
     public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
-        report(List.of(record), failure);
+        report(List.of(record), failure, false);
     }
 
     @Override
     public void failure(ConsumerRecords<K, V> records, Exception failure, Consumer<K, V> consumer) {
-        report(records, failure);
+        report(records, failure, false);
     }
 }

@@ -27,7 +27,8 @@ import org.springframework.util.backoff.ExponentialBackOff;
 /**
  * Keeps a listener container from skipping the records of a {@code LatestStates}, as it would after ten immediate attempts.
  * Containers without an error handler receive one that differs from Spring Kafka's default only for the records that an
- * adapter needs. The record decides, and not the exception, because a transaction can fail before and after the adapter.
+ * adapter needs, and on the consumer threads that have used one. The exception does not decide,
+ * because a transaction can fail before and after the adapter.
  */
 public final class ListenerRetries implements SmartLifecycle {
 
@@ -133,7 +134,8 @@ public final class ListenerRetries implements SmartLifecycle {
 
         private static void failed(
                 Iterable<? extends ConsumerRecord<?, ?>> records, @Nullable Exception failure, int attempt) {
-            UNLIMITED.set(failure != null && ListenerFailures.report(records, failure));
+            UNLIMITED.set(
+                    failure != null && ListenerFailures.report(records, failure, AdapterStatus.isCalledByThisThread()));
             if (UNLIMITED.get() && LogEvent.shouldLogOccurrence(attempt)) {
                 ConsumerRecord<?, ?> record = records.iterator().next();
                 LogEvent.LISTENER_RECORD_REPEATED

@@ -77,7 +77,7 @@ class ListenerFailuresTest {
     }
 
     private static boolean isRepeated(ConsumerRecord<?, ?>... records) {
-        return ListenerFailures.report(List.of(records), new IllegalStateException("the listener has failed"));
+        return ListenerFailures.report(List.of(records), new IllegalStateException("the listener has failed"), false);
     }
 
     private static ConsumerRecord<?, ?> record(String topic, String key, String format) {
