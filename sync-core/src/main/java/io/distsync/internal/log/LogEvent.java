@@ -67,7 +67,9 @@ public enum LogEvent implements DocumentedLogEvent {
             Level.WARN,
             "a stored value lacks a property that is either new or was omitted by the mapper's default inclusion"),
     LOAD_SHEDDING(
-            "sync.load.shedding", Level.WARN, "the node has begun to shed calls that the store cannot complete in time"),
+            "sync.load.shedding",
+            Level.WARN,
+            "the node has begun to shed calls that the store cannot complete in time"),
     LISTENER_BLOCKED("sync.listener.blocked", Level.WARN, "a call of a listener has not returned for 30 seconds"),
     LISTENER_MISSED_CHANGES(
             "sync.listener.missed_changes",
