@@ -10,7 +10,6 @@ import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Store;
 import io.distsync.release.Contents.LoggedChange;
 import io.distsync.release.GroupCommands.Increment;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,10 +18,11 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that a published release and this build share a log with groups of commits and with kept expiries. */
+/** Checks that a published release and this build share a log with groups of commits and with a surplus. */
 abstract class LogReleaseConformance extends TwoNodes {
 
     static final String GROUPED = "grouped:";
@@ -34,6 +34,9 @@ abstract class LogReleaseConformance extends TwoNodes {
 
     /** The first two rounds create entries, which the fast scripts of Redis leave to the general script. */
     private static final int GROUPED_ROUNDS = 5;
+
+    /** No store keeps a commit with this many additions beyond the retention. */
+    private static final int SMALL_COMMIT = 64;
 
     LogReleaseConformance(Store.Kind mode) {
         super(mode);
@@ -129,6 +132,22 @@ abstract class LogReleaseConformance extends TwoNodes {
         });
     }
 
+    @Test
+    void publishedNodeReadsAndContinuesALogWithKeptLargeCommits() {
+        within(EXPIRY_RETENTION, () -> {
+            String topic = UUID.randomUUID().toString();
+            current.putLargeCommits(topic, 6);
+            assertThat(published.log(topic).size()).isEqualTo(1_500);
+
+            published.putLargeCommits(topic, 2);
+            int kept = current.log(topic).size();
+            current.putLargeCommits(topic, 2);
+
+            assertThat(kept).isGreaterThanOrEqualTo(1_000);
+            assertThat(published.log(topic)).hasSize(kept + 500).isEqualTo(current.log(topic));
+        });
+    }
+
     /** Lets an entry expire while the other node cannot sweep, and returns the version of the expiry. */
     Version expireOn(Node expirer, Node other, String topic) {
         long pid = other.pid();
@@ -145,7 +164,7 @@ abstract class LogReleaseConformance extends TwoNodes {
         TopicOptions options = TopicOptions.defaults();
         Version head = node.head(topic);
         while (head.revision() < 2L * options.retention().changes()) {
-            head = node.commit(topic, head.revision() + 1, head, Limits.MAX_MUTATIONS, options);
+            head = node.commit(topic, head.revision() + 1, head, SMALL_COMMIT, options);
         }
     }
 }

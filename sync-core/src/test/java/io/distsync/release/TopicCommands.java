@@ -57,6 +57,9 @@ interface TopicCommands {
      */
     Version commit(String map, long request, Version known, int additions, TopicOptions options);
 
+    /** Makes large commits of 250 changes each. */
+    void putLargeCommits(String map, int commits);
+
     /** Puts an entry that expires at once, and returns the version of the put. */
     Version putExpiring(String map, String key);
 

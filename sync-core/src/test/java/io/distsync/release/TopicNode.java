@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the commands for topics. */
@@ -210,6 +211,14 @@ final class TopicNode implements TopicCommands {
                         Selection.none(),
                         options)))
                 .head();
+    }
+
+    @Override
+    public void putLargeCommits(String map, int commits) {
+        for (int i = 0; i < commits; i++) {
+            service.map(numbers(map))
+                    .commit(commit -> IntStream.range(0, 250).forEach(n -> commit.put("k".repeat(300) + n, 1L)));
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.Topology;
+import io.distsync.backend.redis.internal.script.FastPath;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.support.KeyEncoding;
@@ -90,7 +91,7 @@ final class DueSlots {
 
     /** Returns the milliseconds until the commit can make its topic due, or {@link Long#MAX_VALUE} if it cannot. */
     static long dueWithin(Commit commit) {
-        long due = commit.options().idleMillis();
+        long due = FastPath.mayBeLarge(commit) ? 0 : commit.options().idleMillis();
         for (Mutation mutation : commit.mutations()) {
             if (mutation.lease() instanceof LeaseRule.Set lease) {
                 due = Math.min(due, lease.ttlMillis());

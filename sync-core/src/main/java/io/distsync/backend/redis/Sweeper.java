@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires entries whose leases have ended, drops idle topics, and verifies the heads of followed topics in rotation.
+ * Expires entries whose leases have ended, trims logs, drops idle topics, and verifies the heads of followed topics in rotation.
  * Every node runs a sweeper. If two nodes sweep the same topic, the second sweep has no effect.
  */
 final class Sweeper {
@@ -46,7 +46,7 @@ final class Sweeper {
     /** A page blocks the server for a few milliseconds. */
     private static final int TOPICS_PER_PAGE = 100;
 
-    /** The limit of {@code sweep.lua}. A call that reaches it may leave ended leases behind. */
+    /** The limit of {@code sweep.lua}. A call that reaches it may leave work behind. */
     private static final int MAX_EXPIRIES_PER_CALL = 100;
 
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
@@ -58,6 +58,7 @@ final class Sweeper {
     private final Names names;
     private final Feeds feeds;
     private final DueSlots slots;
+    private final SurplusShares shares;
     private final Duration interval;
     private final Duration heartbeat;
     private final Duration subscriberGrace;
@@ -81,6 +82,7 @@ final class Sweeper {
         this.names = names;
         this.feeds = feeds;
         this.slots = slots;
+        this.shares = new SurplusShares(topology);
         this.interval = interval;
         this.heartbeat = settings.heartbeat();
         this.subscriberGrace = settings.maxReconnectTime();
@@ -95,6 +97,7 @@ final class Sweeper {
     }
 
     private void sweep() {
+        shares.divide();
         slots.nextRound().forEach(this::sweepSlot);
         scheduler.schedule(this::sweep, interval);
     }
@@ -115,12 +118,18 @@ final class Sweeper {
 
     /** Sweeps one page of due topics, and continues immediately if more may be due. */
     private void sweepPage(Server server, int slot) {
-        byte[][] keys = {names.expiring(slot), names.due(slot)};
-        byte[][] arguments = {ScriptArguments.ascii(TOPICS_PER_PAGE), ScriptArguments.ascii(interval.toMillis())};
+        byte[][] keys = {names.expiring(slot), names.due(slot), names.surplus(slot)};
+        byte[][] arguments = {
+            ScriptArguments.ascii(TOPICS_PER_PAGE),
+            ScriptArguments.ascii(interval.toMillis()),
+            ScriptArguments.ascii(shares.on(server))
+        };
         server.run(Kind.DUE, keys, arguments)
                 .thenCompose(reply -> {
+                    shares.report(
+                            slot, reply.size() > 1 && reply.get(reply.size() - 1) instanceof Long bytes ? bytes : 0);
                     CompletableFuture<?>[] sweeps = reply.stream()
-                            .skip(1)
+                            .filter(byte[].class::isInstance)
                             .map(topic ->
                                     sweepOrRemove(server, slot, (byte[]) topic).toCompletableFuture())
                             .toArray(CompletableFuture[]::new);
@@ -150,7 +159,7 @@ final class Sweeper {
             RedisLogEvent.SWEEP_TOPIC_FOREIGN
                     .on(log)
                     .log("Removed invalid topic name from the expiry index: {}", e.getMessage());
-            for (byte[] key : List.of(names.due(slot), names.expiring(slot))) {
+            for (byte[] key : List.of(names.due(slot), names.expiring(slot), names.surplus(slot))) {
                 var unused = server.call(commands -> commands.zrem(key, name));
             }
             return DONE;
@@ -158,9 +167,10 @@ final class Sweeper {
         return sweep(server, topic);
     }
 
-    /** Sweeps a topic until no ended lease remains or a call fails. */
+    /** Sweeps a topic until no work remains or a call fails. */
     private CompletionStage<Void> sweep(Server server, String topic) {
-        return server.run(Kind.SWEEP, names.keys(topic), ScriptArguments.sweep(topic, subscriberGrace))
+        return server.run(
+                        Kind.SWEEP, names.keys(topic), ScriptArguments.sweep(topic, subscriberGrace, shares.on(server)))
                 .handle((reply, failure) -> {
                     try {
                         if (failure == null) {

@@ -10,6 +10,7 @@ import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.TopicRouter;
 import io.distsync.backend.redis.internal.script.AppendScript;
 import io.distsync.backend.redis.internal.script.FastPath;
+import io.distsync.backend.redis.internal.script.KeyRead;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.QueueScript;
 import io.distsync.backend.redis.internal.script.Replies;
@@ -21,7 +22,6 @@ import io.distsync.version.Version;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -102,7 +102,12 @@ final class TopicScripts {
     CompletionStage<Page> read(String topic, Selection selection) {
         return router.sendIdempotent(
                 topic,
-                server -> runRead(server, topic, selection, ANY_SIZE).thenApply(reply -> Replies.read(topic, reply)));
+                server -> runRead(server, topic, selection, ANY_SIZE)
+                        .thenCompose(reply -> KeyRead.complete(
+                                topic,
+                                selection,
+                                reply,
+                                (keys, bytes) -> runGeneralRead(server, topic, keys, bytes, ANY_SIZE))));
     }
 
     /** Reads a page of bounded size. A page that announces more entries has at least one. */
@@ -110,10 +115,10 @@ final class TopicScripts {
         LongFunction<CompletionStage<List<?>>> request =
                 allowance -> router.sendIdempotent(topic, server -> runRead(server, topic, selection, allowance));
         boolean continues = selection instanceof Selection.Range range && range.after() != null;
-        return parse(
-                        topic,
-                        continues ? reads.readFullPage(request) : reads.read(request),
-                        reply -> Replies.read(topic, reply))
+        KeyRead.Call further = (keys, bytes) -> reads.readFullPage(allowance ->
+                router.sendIdempotent(topic, server -> runGeneralRead(server, topic, keys, bytes, allowance)));
+        CompletionStage<List<?>> first = continues ? reads.readFullPage(request) : reads.read(request);
+        return asRead(topic, first.thenCompose(reply -> KeyRead.complete(topic, selection, reply, further)))
                 .thenCompose(page -> page.more() && page.entries().isEmpty()
                         ? readSnapshotPage(topic, selection) // The script has only expired entries.
                         : CompletableFuture.completedFuture(page));
@@ -121,24 +126,27 @@ final class TopicScripts {
 
     private CompletionStage<List<?>> runRead(Server server, String topic, Selection selection, long allowance) {
         if (!FastPath.supportsRead(selection)) {
-            return server.run(Kind.READ, names.keys(topic), ScriptArguments.read(topic, selection, allowance));
+            return runGeneralRead(server, topic, selection, KeyRead.CALL_BYTES, allowance);
         }
         return server.run(Kind.PAGE, names.pageKeys(topic), ScriptArguments.page(topic, selection, allowance))
                 .thenCompose(reply -> Replies.isFallback(reply)
-                        ? server.run(Kind.READ, names.keys(topic), ScriptArguments.read(topic, selection, allowance))
+                        ? runGeneralRead(server, topic, selection, KeyRead.CALL_BYTES, allowance)
                         : CompletableFuture.completedFuture(reply));
+    }
+
+    private CompletionStage<List<?>> runGeneralRead(
+            Server server, String topic, Selection selection, long keyBytes, long allowance) {
+        return server.run(Kind.READ, names.keys(topic), ScriptArguments.read(topic, selection, keyBytes, allowance));
     }
 
     /** Reads a page of bounded size. Followers and listeners that have fallen behind both read the log. */
     CompletionStage<History> history(String topic, Version after, int limit) {
         CompletionStage<List<?>> read = reads.read(allowance -> router.runIdempotent(
                 Kind.HISTORY, topic, ScriptArguments.history(topic, after, limit, allowance), reply -> reply));
-        return parse(topic, read, reply -> Replies.history(topic, after, reply));
+        return asRead(topic, read.thenApply(reply -> Replies.history(topic, after, reply)));
     }
 
-    private static <R> CompletionStage<R> parse(
-            String topic, CompletionStage<List<?>> read, Function<List<?>, R> parser) {
-        return read.thenApply(parser)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofRead(topic, failure)));
+    private static <R> CompletionStage<R> asRead(String topic, CompletionStage<R> read) {
+        return read.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofRead(topic, failure)));
     }
 }

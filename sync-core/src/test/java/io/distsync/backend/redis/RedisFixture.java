@@ -152,6 +152,9 @@ public class RedisFixture implements BackendFixture {
                 .untilAsserted(() -> assertThat(server.call("ZCOUNT", "due", "-inf", now))
                         .as("due topics")
                         .isEqualTo(0L));
+        eventually()
+                .pollDelay(Duration.ZERO)
+                .until(() -> Objects.equals(server.call("ZCOUNT", "due:surplus", "0", now), 0L));
     }
 
     @Override

@@ -155,7 +155,8 @@ class RedisSweepTest extends RedisTestCase {
                         .get(Kind.DUE))
                 .text();
         String postponement = String.valueOf(POSTPONEMENT.toMillis());
-        return Objects.requireNonNull(server.call("EVAL", script, "2", "expiring", "due", "2", postponement));
+        return Objects.requireNonNull(
+                server.call("EVAL", script, "3", "expiring", "due", "due:surplus", "2", postponement));
     }
 
     // ----------------------------------------------------------------------------------------------------------------

@@ -66,6 +66,25 @@ class RaftFeedTest {
     }
 
     @Test
+    @FullBuildTest
+    @DisplayName("F62: a member passes on an import that exceeds the retention")
+    void importArrives() {
+        try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
+            RaftSyncBackend writer = cluster.member(cluster.leader());
+            FeedRecorder recorder = FeedRecorder.following(
+                    cluster.member(cluster.others(cluster.leader()).get(0)));
+            Mutation[] puts = IntStream.range(0, 250)
+                    .mapToObj(i -> Mutation.put("k" + i, Payload.ofBytes(new byte[300])))
+                    .toArray(Mutation[]::new);
+
+            IntStream.range(0, 120).forEach(i -> apply(writer, commit(writer, puts)));
+
+            recorder.awaitAt(TestCluster.put(writer, "other", "after"));
+            assertThat(recorder.resets).hasValue(0);
+        }
+    }
+
+    @Test
     @DisplayName("F38: a page of a snapshot or of the log ends after 1 MiB")
     void pagesAreBounded() {
         try (TestCluster cluster = new TestCluster()) {

@@ -77,7 +77,8 @@ public final class Names {
                 names(topic),
                 due(slot),
                 floor(slot),
-                expiring(slot));
+                expiring(slot),
+                surplus(slot));
         if (broadcast) {
             keys = append(keys, savedCommits(slot), savedRecords(slot));
         }
@@ -188,7 +189,7 @@ public final class Names {
 
     /** Returns the keys of {@code outbox.lua}. */
     public byte[][] outboxKeys(int slot) {
-        return new byte[][] {outbox(slot), savedCommits(slot), savedRecords(slot)};
+        return new byte[][] {outbox(slot), savedCommits(slot), savedRecords(slot), surplus(slot)};
     }
 
     /** Returns the keys with which {@code outbox.lua} reads a commit. */
@@ -207,6 +208,11 @@ public final class Names {
     /** Returns the key of the number that every new epoch exceeds. */
     public byte[] floor(int slot) {
         return key("floor" + tag(slot));
+    }
+
+    /** Returns the key of the topics whose logs exceed their retention. */
+    public byte[] surplus(int slot) {
+        return key("due:surplus" + tag(slot));
     }
 
     /** Returns the key of the topics that need a sweep, sorted by due time. */

@@ -225,7 +225,7 @@ public final class Replies {
         return new Committed(head, Arrays.asList(outcomes), selected);
     }
 
-    private static String key(Mutation mutation, Version version) {
+    static String key(Mutation mutation, Version version) {
         if (mutation instanceof Mutation.Put put) {
             return put.key();
         }

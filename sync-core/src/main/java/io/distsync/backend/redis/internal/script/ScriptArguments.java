@@ -124,10 +124,11 @@ public final class ScriptArguments {
     }
 
     /** Returns the arguments of {@code read.lua}. The allowance is the largest size of the reply, or 0 for any size. */
-    public static byte[][] read(String topic, Selection selection, long allowance) {
+    public static byte[][] read(String topic, Selection selection, long keyBytes, long allowance) {
         ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         arguments.add(selection);
+        arguments.add(keyBytes);
         arguments.add(allowance);
         return arguments.toArray();
     }
@@ -190,8 +191,8 @@ public final class ScriptArguments {
     /**
      * Returns the arguments of {@code sweep.lua}. An idle topic is dropped after the grace time without subscribers.
      */
-    public static byte[][] sweep(String topic, Duration subscriberGrace) {
-        return new byte[][] {KeyEncoding.encode(topic), ascii(subscriberGrace.toMillis())};
+    public static byte[][] sweep(String topic, Duration subscriberGrace, long surplusShare) {
+        return new byte[][] {KeyEncoding.encode(topic), ascii(subscriberGrace.toMillis()), ascii(surplusShare)};
     }
 
     private void add(TopicOptions options) {

@@ -20,7 +20,8 @@ local sub = string.sub
 local request, digest = ARGV[2], ARGV[3]
 local knownEpoch = tonumber(ARGV[4])
 S.known = knownEpoch
-S.retained, S.age, S.payloads = tonumber(ARGV[6]), tonumber(ARGV[7]), ARGV[8] == '1'
+S.payloads = ARGV[8] == '1'
+local retained, age = tonumber(ARGV[6]), tonumber(ARGV[7])
 
 local function saveAndReturn(reply)
   if next(S.changed) or S.infoChanged then
@@ -277,7 +278,7 @@ if effective > 0 then
     end
   end
   reply[2], reply[3] = S.head, S.before
-  if S.retained > 0 and S.first - S.generation > S.retained and redis.call('EXISTS', S.young) == 1 then
+  if retained > 0 and S.first - S.generation > retained and redis.call('EXISTS', S.young) == 1 then
     if redis.call('EXISTS', S.old) == 1 then
       S.horizon = S.epochPrefix .. text(S.generation) -- what came before is forgotten now
     end
@@ -287,11 +288,11 @@ if effective > 0 then
   local epoch, first, effects, sumList = text(S.epoch), text(S.first), reply[4], concat(sums, ',')
   -- @include receipt
   redis.call('HSET', S.young, '', PRESENT, request, receipt)
-  local retention = S.age > 0 and ARGV[6] .. ' ' .. ARGV[7] or ARGV[6]
+  local retention = age > 0 and ARGV[6] .. ' ' .. ARGV[7] or ARGV[6]
   if retention ~= S.retention then
     redis.call('HSET', S.kv, 'retention', retention)
+    S.retention = retention
   end
-  trim()
 end
 if next(fences) then
   for name, token in pairs(fences) do

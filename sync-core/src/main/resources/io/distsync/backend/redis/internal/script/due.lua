@@ -1,20 +1,42 @@
 -- Lists the topics that are due for a sweep, oldest first. Topics with ended leases come first, and other topics follow
 -- only if all of those fit. If an index fills the page, the script postpones the listed topics, so that other nodes get
--- the next ones. A postponed topic becomes due again unless it is swept.
+-- the next ones. A postponed topic becomes due again unless it is swept. A topic whose surplus exceeds its share of the
+-- memory is due at once.
 --
 -- The script also stores when it first ran on this incarnation of the server, because topic.lua starts grace periods at
 -- that time. This mark is the last member of the topics with leases: a space and the incarnation, with the time plus
 -- 2^52 as its score. It is never due, so earlier releases ignore it.
 --
--- KEYS     topics with leases, due topics
--- ARGV     maximum number of topics from each index, postponement in ms
--- Reply    delay of the next call in ms (0: more topics may be due, -1: no topic is scheduled), then the topic names
+-- KEYS     topics with leases, due topics, surplus index (trim.lua)
+-- ARGV     maximum number of topics from each index, postponement in ms, the bytes that the surplus may have
+-- Reply    delay of the next call in ms (0: more topics may be due, -1: no topic is scheduled), then the topic names,
+--          then the bytes of the surplus if there is one
 
 if #KEYS == 0 then
   return '@incarnation@'
 end
 local clock = redis.call('TIME')
 local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
+
+local limit = tonumber(ARGV[1])
+local reply, listed = {-1}, {}
+
+local largest = redis.pcall('ZRANGE', KEYS[3], 0, limit, 'WITHSCORES')
+if largest[1] == ' ' then
+  local dueTopics, total = KEYS[2], -largest[2]
+  -- @include is-full
+  -- @include surplus-limit
+  local unused = surplusLimit(total, isFull, ARGV[3]) - total
+  for i = 3, #largest, 2 do
+    if -largest[i + 1] > math.max(unused, 0) then
+      local topic = string.sub(largest[i], 2)
+      reply[#reply + 1], listed[topic] = topic, true
+    end
+  end
+end
+if largest[1] then
+  reply[1] = 1 -- the memory can run out at any time
+end
 
 local MARK_OFFSET, mark = 2 ^ 52, ' @incarnation@'
 local last = redis.call('ZRANGE', KEYS[1], -2, -1, 'WITHSCORES')
@@ -28,10 +50,9 @@ if hasTopics and oldMark ~= mark then
   redis.pcall('ZADD', KEYS[1], string.format('%.0f', MARK_OFFSET + now), mark)
 end
 
-local limit = tonumber(ARGV[1])
-local reply, listed = {-1}, {}
-for i = 1, #KEYS do
-  local topics = redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', string.format('%.0f', now), 'LIMIT', 0, limit)
+for i = 1, largest[1] and 3 or 2 do
+  local earliest = i == 3 and '0' or '-inf'
+  local topics = redis.call('ZRANGEBYSCORE', KEYS[i], earliest, string.format('%.0f', now), 'LIMIT', 0, limit)
   for j = 1, #topics do
     if not listed[topics[j]] then
       listed[topics[j]] = true
@@ -52,5 +73,8 @@ end
 if reply[1] < 0 then
   local next = redis.call('ZRANGE', KEYS[2], 0, 0, 'WITHSCORES')[2]
   reply[1] = next and math.ceil(next - now) or -1
+end
+if largest[1] == ' ' then
+  reply[#reply + 1] = -largest[2]
 end
 return reply

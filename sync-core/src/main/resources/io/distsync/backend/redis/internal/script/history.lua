@@ -6,8 +6,6 @@
 --            G(one), oldest readable position, head
 --            B(ig), the size of a page that exceeds the allowance
 
-local SMALLEST_CHUNK, LARGEST_CHUNK = 4, 64 -- in commits, each of which may have hundreds of changes
-
 local typeError = checkType(S.stream, 'stream', 'XLEN')
 if typeError then
   return typeError
@@ -42,24 +40,13 @@ elseif after ~= S.absent then
 end
 
 -- Collects the commits that fit the limit. The first commit is always included, whatever its size.
-local commits, changes, bytes, size = {}, 0, 0, SMALLEST_CHUNK
-local function reply()
-  return bytes > tonumber(ARGV[6]) and {'B', bytes} or {'H', S.head, commits}
-end
-while true do
-  local chunk = redis.call('XRANGE', S.stream, from, '+', 'COUNT', size)
-  for i = 1, #chunk do
-    local record = chunk[i][2][2]
-    changes = changes + #(match(record, '^%a+') or '') -- the client skips malformed entries
-    if #commits > 0 and (changes > limit or bytes + #record + @entry-bytes@ > @page-bytes@) then
-      return reply()
-    end
-    bytes = bytes + #record + @entry-bytes@
-    commits[#commits + 1] = chunk[i]
+local commits, changes, bytes = {}, 0, 0
+for _, record, commit in eachCommit('XRANGE', from, '+') do
+  changes = changes + #(match(record, '^%a+') or '') -- the client skips malformed entries
+  if #commits > 0 and (changes > limit or bytes + #record + @entry-bytes@ > @page-bytes@) then
+    break
   end
-  if #chunk < size then
-    return reply()
-  end
-  size = math.min(2 * size, LARGEST_CHUNK)
-  from = '(' .. commits[#commits][1]
+  bytes = bytes + #record + @entry-bytes@
+  commits[#commits + 1] = commit
 end
+return bytes > tonumber(ARGV[6]) and {'B', bytes} or {'H', S.head, commits}

@@ -4,6 +4,7 @@
 -- KEYS     outbox: the members whose commits are in their logs
 --          saved commits: the members whose commits have left their logs (unsent.lua)
 --          saved records: the log record of each saved member, their total `bytes`, and the unreported number `lost`
+--          surplus index (trim.lua)
 --          for a read also the log
 -- ARGV     p(oll), minimum age in ms, maximum number of commits to take from each set, 1 if the node can broadcast,
 --            the watched member
@@ -19,19 +20,21 @@ if #KEYS == 0 then
   return '@incarnation@'
 end
 local KEEP_MILLIS, READ_BYTES, DROPS_PER_POLL = 3000, 262144, 2000
-local outbox, saved, records = KEYS[1], KEYS[2], KEYS[3]
+local outbox, saved, records, surplus = KEYS[1], KEYS[2], KEYS[3], KEYS[4]
 
 -- Removes a saved commit, and returns the bytes that it has used.
 local function discard(member)
-  local found = redis.call('ZREM', saved, member) == 1 and redis.call('HMGET', records, member, 'bytes')
-  local bytes = found and found[1] and #found[1] + 2 * @id-bytes@ or 0
-  if found then
-    redis.call('HDEL', records, member)
-    if redis.call('ZCARD', saved) == 0 then
-      redis.call('HDEL', records, 'bytes')
-    else
-      redis.call('HSET', records, 'bytes', math.max(0, (found[2] or 0) - bytes))
-    end
+  if redis.call('ZREM', saved, member) == 0 then
+    return 0
+  end
+  -- An ACL for an earlier release may lack HSTRLEN.
+  local length = tonumber(redis.pcall('HSTRLEN', records, member)) or #(redis.call('HGET', records, member) or '')
+  local bytes = length > 0 and length + 2 * @id-bytes@ or 0
+  redis.call('HDEL', records, member)
+  if redis.call('ZCARD', saved) == 0 then
+    redis.call('HDEL', records, 'bytes')
+  else
+    redis.call('HSET', records, 'bytes', math.max(0, (redis.call('HGET', records, 'bytes') or 0) - bytes))
   end
   return bytes
 end
@@ -73,7 +76,7 @@ if ARGV[1] == 'r' then
     local key = tonumber(redis.call('ZSCORE', outbox, member)) == polled and outbox
       or tonumber(redis.call('ZSCORE', saved, member)) == polled and saved
     if key then
-      local entry = redis.call('XRANGE', KEYS[4], ARGV[i], ARGV[i])[1]
+      local entry = redis.call('XRANGE', KEYS[5], ARGV[i], ARGV[i])[1]
       result = entry and entry[2][2] or redis.call('HGET', records, member)
       if result then
         setScores(key, now, {member}, 1)

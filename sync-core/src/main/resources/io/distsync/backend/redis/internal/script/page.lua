@@ -57,6 +57,8 @@ for i = 1, count do
   if bytes > 4194304 and kind == 'r' then
     page[2] = 1 -- the page has reached its size limit
     break
+  elseif bytes > 4194304 then
+    return {'G'} -- the keys need several calls
   end
   local n = (i - 1) % 16 * 2 + 1
   if n == 1 then -- reads 16 entries at a time, because large payloads may end the page early

@@ -7,13 +7,11 @@ local typeError = checkType(S.stream, 'stream', 'XLEN')
 if typeError then
   return typeError
 end
-local position, before, wanted = S.missing and S.absent or S.head, '+', tonumber(ARGV[2])
-while wanted > 0 do
-  local commit = redis.call('XREVRANGE', S.stream, before, '-', 'COUNT', 1)[1]
-  if not commit then
-    break
+local before = commitBefore(S.revision - ARGV[2] + 1)
+for _, record in eachCommit('XRANGE', before and '(' .. before or '-', '+') do
+  local previous = match(record, '^%a+ %x+ %S+ %d+ (%S+)')
+  if previous then
+    return {'P', previous}
   end
-  local operations, previous = match(commit[2][2], '^(%a+) %x+ %S+ %d+ (%S+)')
-  position, before, wanted = previous or position, '(' .. commit[1], wanted - #(operations or '?')
 end
-return {'P', position}
+return {'P', S.missing and S.absent or S.head}

@@ -1,9 +1,10 @@
--- Expires the ended leases of a topic, oldest first, and drops the topic if it is idle. Subscribers may be
--- reconnecting, so two sweeps must find the topic without any. The field `used` stores the time of the first such sweep
--- after the time of the last use, so any use clears it. This script starts with topic.lua.
+-- Expires the ended leases of a topic, oldest first, trims its surplus, and drops the topic if it is idle.
+-- Subscribers may be reconnecting, so two sweeps must find the topic without any. The field `used` stores the time
+-- of the first such sweep after the time of the last use, so any use clears it. This script starts with topic.lua.
 --
 -- ARGV[2]  minimum time between the two sweeps in ms
--- Reply    S, number of ended leases that were expired or extended
+-- ARGV[3]  the bytes that the surplus of the slot may have
+-- Reply    S, number of ended leases that were expired or extended, or 100 if the log needs another call
 
 local MAX_EXPIRIES = 100
 local DROP_MARK_MILLIS = 3600000
@@ -11,6 +12,15 @@ local DROP_MARK_MILLIS = 3600000
 local typeError = checkExpiryTypes() or checkType(S.floor, 'string', 'STRLEN')
 if typeError then
   return typeError
+end
+local hasMore = false
+if type(redis.pcall('ZSCORE', S.surplus, S.topic)) == 'string' then
+  local dueTopics = S.due
+  -- @include is-full
+  S.isFull, S.share = isFull, ARGV[3]
+  S.retention = not redis.call('HGET', S.kv, 'loading') and S.retention -- a restore needs all parts of its log
+  ignoreMemoryLimit()
+  hasMore = trim()
 end
 if S.missing then
   redis.call('ZREM', S.due, S.topic)
@@ -35,7 +45,7 @@ if next(S.changed) or S.infoChanged then
 end
 
 if scheduleLeaseSweep() then
-  return {'S', #ended}
+  return {'S', hasMore and MAX_EXPIRIES or #ended}
 end
 local nextSweep = 0 -- 0 means that only a later request makes the topic due again
 if S.idle > 0 and S.fenced == '0' then
@@ -69,4 +79,4 @@ if nextSweep > 0 then
 else
   redis.call('ZREM', S.due, S.topic)
 end
-return {'S', #ended}
+return {'S', hasMore and MAX_EXPIRIES or #ended}

@@ -2,7 +2,7 @@
 -- The file is long because its local functions share the state of one script run, and Redis scripts have no modules.
 --
 -- KEYS     state, log, requests (younger generation), requests (older generation), leases, names, due topics,
---          epoch floor, topics with leases; with a broadcaster also the three keys of outbox.lua
+--          epoch floor, topics with leases, surplus index; with a broadcaster also the first three keys of outbox.lua
 -- ARGV[1]  topic
 -- Every general script may also reply:
 --          T(ype), key, expected type, actual type
@@ -20,11 +20,11 @@ end
 local S = {
   absent = '0-0-0000000000000000', topic = ARGV[1], now = 0, kv = KEYS[1], stream = KEYS[2], young = KEYS[3],
   old = KEYS[4], leases = KEYS[5], names = KEYS[6], due = KEYS[7], floor = KEYS[8], expiring = KEYS[9],
-  outbox = KEYS[10], ownIncarnation = '@incarnation@', epoch = 0, revision = 0, head = '', epochPrefix = '',
-  incarnation = '@incarnation@', horizon = '0-0', generation = 0, grace = 0, graceIncarnation = '@incarnation@',
-  longestTtl = 0, idle = 0, fenced = '0', missing = false, infoChanged = false, entries = {}, changed = {},
-  payloads = true, retention = false, retained = 0, age = 0, epochChecked = false, known = 0,
-  serverReplaced = false, count = 0, first = 0, before = '', hex = '@hex@', numberLimit = 9007199254740992}
+  surplus = KEYS[10], outbox = KEYS[11], ownIncarnation = '@incarnation@', epoch = 0, revision = 0, head = '',
+  epochPrefix = '', incarnation = '@incarnation@', horizon = '0-0', generation = 0, grace = 0,
+  graceIncarnation = '@incarnation@', longestTtl = 0, idle = 0, fenced = '0', missing = false, infoChanged = false,
+  entries = {}, changed = {}, payloads = true, retention = false, epochChecked = false, known = 0,
+  serverReplaced = false, unsaved = 0, first = 0, before = '', hex = '@hex@', numberLimit = 9007199254740992}
 local format, match, concat = string.format, string.match, table.concat
 
 local function text(number)
@@ -56,8 +56,9 @@ end
 -- start counts only while both fields agree.
 -- The field `retention` holds the retained changes of the latest commit (0: all), and its retained age if it has one.
 -- Earlier releases do not write it.
--- The field `expiries` lists `revision:time` for the first expiry of each recent second, oldest first. Earlier releases
--- neither write it nor obey it.
+-- The fields `expiries` and `large` list `revision:time` for the first expiry and the first large commit of each recent
+-- second, oldest first. Release 0.4.0 writes and obeys only `expiries`, and earlier releases know neither.
+-- The field `surplus` holds the value of `retention`, a bar, and `last id:bytes` for each segment of the surplus.
 S.retention = stored[1] and stored[2] and stored[3]
 S.missing = not (stored[1] and stored[2])
 S.infoChanged = S.missing
@@ -212,6 +213,55 @@ local function startHistory(known)
   end
 end
 
+-- Iterates over the id, the record and the stream entry of the commits in a range. Sizes are unknown in advance, so the
+-- iterator reads ahead only after small commits, and by at most 7. A log of the wrong type counts as empty.
+local function eachCommit(command, from, to)
+  local chunk, at, size, bytes = {}, 0, 0, 0
+  return function()
+    if at == size then
+      size = bytes < 16384 and math.min(size + 1, 8) or 1
+      chunk, at, bytes = redis.pcall(command, S.stream, at > 0 and '(' .. chunk[at][1] or from, to, 'COUNT', size), 0, 0
+    end
+    at = at + 1
+    local commit = chunk[at]
+    if commit then
+      bytes = bytes + #commit[2][2]
+      return commit[1], commit[2][2], commit
+    end
+  end
+end
+
+-- Returns the id of the last commit that ends before a revision, if there is one. It reads one commit for each epoch.
+local function commitBefore(revision)
+  local epoch = S.epoch
+  while revision > 1 do
+    local id = eachCommit('XREVRANGE', text(epoch) .. '-' .. text(revision - 1), '-')()
+    local e, last = parseVersion(id or '0-0')
+    if last < revision then
+      return id
+    end
+    epoch = e
+  end
+end
+
+-- Returns the marks whose commits the log should still keep. A mark covers one second, so it lasts 31 seconds to keep
+-- each commit for 30.
+local function recentMarks(marks)
+  for at, time in string.gmatch(marks or '', '()%d+:(%d+)') do
+    if S.now - time < 31000 then
+      return string.sub(marks, at)
+    end
+  end
+  return ''
+end
+
+local function markCommit(field)
+  local marks = recentMarks(redis.call('HGET', S.kv, field))
+  if S.now - (match(marks, '(%d+) $') or 0) >= 1000 then
+    redis.call('HSET', S.kv, field, marks .. text(S.first) .. ':' .. text(S.now) .. ' ')
+  end
+end
+
 -- Appends a commit to the log, publishes it, and assigns the new versions. Each change is {entry, operation, payload}.
 -- Callers modify the entries afterwards. Returns the previous versions of the entries.
 --
@@ -219,7 +269,7 @@ end
 -- log is missing or ahead of the state. The chain of links continues across epochs.
 local function logCommit(request, changes, headers)
   local count = #changes
-  S.before, S.first, S.count = S.head, S.revision + 1, count
+  S.before, S.first, S.unsaved = S.head, S.revision + 1, S.unsaved + count
   local last = S.revision + count
   if not S.epochChecked then
     S.epochChecked = true
@@ -274,6 +324,9 @@ local function logCommit(request, changes, headers)
     S.changed[entry.key] = entry
   end
   S.revision, S.head = last, changes[count][1].version
+  if #record > 65536 and #record <= 32768 * count then -- FastPath.java explains both sizes
+    markCommit('large')
+  end
   -- A large commit publishes only the head, and subscribers read the changes from the log.
   redis.pcall('@publish@', '@channel@{' .. S.topic .. '}', #record > 65536 and S.head or id .. '\n' .. record) -- @channel
   -- An expiry has no sender that could broadcast it. It is published in full, and score 0 makes it overdue at once.
@@ -302,25 +355,6 @@ local function remove(entry)
   entry.lease, entry.value, entry.due = nil, nil, false
 end
 
--- Returns the marks of the field `expiries` whose expiries the log must still keep. A mark covers one second, so it
--- lasts 31 seconds to keep each expiry for 30.
-local function recentExpiries(marks)
-  for at, time in string.gmatch(marks or '', '()%d+:(%d+)') do
-    if S.now - time < 31000 then
-      return string.sub(marks, at)
-    end
-  end
-  return ''
-end
-
-local function markExpiry()
-  local marks = recentExpiries(redis.call('HGET', S.kv, 'expiries'))
-  if S.now - (match(marks, '(%d+) $') or 0) >= 1000 then
-    redis.call('HSET', S.kv, 'expiries', marks .. text(S.revision) .. ':' .. text(S.now) .. ' ')
-  end
-  S.expiryMarked = true
-end
-
 local function expire(entry)
   local typeError = checkType(S.names, 'zset', 'ZCARD') or checkExpiryTypes()
   if typeError then
@@ -329,67 +363,15 @@ local function expire(entry)
   ignoreMemoryLimit()
   logCommit('0-0', {{entry, 'X'}})
   if not S.expiryMarked then
-    markExpiry()
+    S.expiryMarked = true
+    markCommit('expiries')
   end
   remove(entry)
 end
 
 -- saving --------------------------------------------------------------------------------------------------------------
 
--- Removes the commits that exceed both the retained count and the retained age. Trimming by count runs once in 128
--- changes, because within an epoch Redis only removes whole stream nodes. Expiries add changes but never trim, so a
--- topic with leases checks its log length more often.
---
--- A recent expiry stays, and so do the retained changes before it. A node that has missed the start of a burst of
--- expiries can therefore still read all of it.
---
--- Revisions continue across epochs, but Redis compares ids by epoch first. Earlier epochs are therefore trimmed
--- exactly. Otherwise the stream node with the end of an epoch would stay forever.
-local function trim()
-  local from = S.revision - S.retained + 1 -- the first revision to keep
-  if S.retained == 0 or from < 2
-    or (S.age == 0 and S.revision % 128 >= S.count
-      and not (S.longestTtl > 0 and S.revision % 16 < S.count and logLength() > S.retained + 128)) then
-    return
-  end
-  local marks = redis.call('HGET', S.kv, 'expiries')
-  local expiry = match(recentExpiries(marks), '^%d+')
-  if expiry then
-    from = math.min(from, expiry - S.retained)
-    if from < 2 then
-      return
-    end
-  elseif marks then
-    redis.call('HDEL', S.kv, 'expiries')
-  end
-  local function parts(commit)
-    local e, r = parseVersion(commit[1])
-    return e, r, tonumber(match(commit[2][2], '^%a+ %x+ %S+ (%d+)') or 0) -- a malformed entry counts as oldest
-  end
-  if S.age == 0 then
-    pcall(saveUnsent, from) -- @broadcast
-    for _ = 1, 8 do
-      local e, last = parts(redis.call('XRANGE', S.stream, '-', '+', 'COUNT', 1)[1])
-      if e == S.epoch then
-        redis.call('XTRIM', S.stream, 'MINID', '~', S.epochPrefix .. text(from))
-        return
-      elseif last >= from then
-        return
-      end
-      redis.call('XTRIM', S.stream, 'MINID', text(e) .. '-' .. text(from))
-    end
-    return
-  end
-  local oldest = redis.call('XRANGE', S.stream, '-', '+', 'COUNT', S.count + 16)
-  for i = 1, #oldest do
-    local _, last, at = parts(oldest[i])
-    if last >= from or S.now - at < S.age or i == #oldest then
-      pcall(saveUnsent, last) -- @broadcast
-      redis.call('XTRIM', S.stream, 'MINID', oldest[i][1])
-      return
-    end
-  end
-end
+-- @include trim
 
 -- Schedules a sweep for the end of the first lease. Returns whether the topic has leases.
 local function scheduleLeaseSweep()
@@ -405,8 +387,8 @@ local function scheduleLeaseSweep()
   return false
 end
 
--- Writes the changed entries and the topic state. If `used` is true, the idle time restarts. No command here can fail,
--- because the types of all keys were checked.
+-- Writes the changed entries and the topic state, and trims the log. If `used` is true, the idle time restarts. No
+-- command here can fail, because the types of all keys were checked.
 local function save(used)
   local fields, gone, created = {'head', S.head}, {'HDEL', S.kv}, {'ZADD', S.names}
   for key, entry in pairs(S.changed) do
@@ -462,14 +444,18 @@ local function save(used)
     end
   end
   redis.call('HSET', S.kv, unpack(fields))
-  S.changed, S.infoChanged = {}, false
+  if S.unsaved > 0 then
+    trim(S.unsaved)
+  end
+  S.changed, S.infoChanged, S.unsaved = {}, false, 0
 end
 
 -- selections -----------------------------------------------------------------------------------------------------------
 
 -- Returns the page of a selection, and expires ended leases on the way. The page has the head, 1 if more entries
 -- follow, and key, version, payload and lease of each entry. One call expires at most 100 entries of a range and
--- returns about 4 MB of it. The optional `maxBytes` ends the page of a range earlier.
+-- returns about 4 MB of it. The optional `maxBytes` ends the page of a range earlier. In a page of keys, 0 replaces
+-- the payloads after `maxBytes`.
 --
 -- ARGV[at] is one of:
 --   n(one)
@@ -481,26 +467,28 @@ local function readPage(at, maxBytes)
     return {}
   end
   local page, bytes, expired = {false, 0}, 0, 0
-  local function add(entry)
-    local value = payload(entry)
+  local function add(entry, value)
     local n = #page
     page[n + 1], page[n + 2], page[n + 3], page[n + 4] = entry.key, entry.version, value, entry.lease or ''
-    bytes = bytes + #value
+    bytes = bytes + (value == 0 and 0 or #value)
   end
   if kind == 'k' then
-    local count, fields = tonumber(ARGV[at + 1]), {}
-    for i = 1, count do
-      fields[2 * i - 1], fields[2 * i] = 'v' .. ARGV[at + 1 + i], 'p' .. ARGV[at + 1 + i]
-    end
-    local values = redis.call('HMGET', S.kv, unpack(fields))
-    for i = 1, count do
-      local entry = entryOf(ARGV[at + 1 + i], values[2 * i - 1])
-      if entry.due then
-        expire(entry)
+    local last = at + 1 + ARGV[at + 1]
+    for first = at + 2, last, 8 do
+      local fields, isFull = {}, maxBytes and bytes >= maxBytes
+      for i = first, math.min(first + 7, last) do
+        fields[#fields + 1] = 'v' .. ARGV[i]
+        fields[#fields + 1] = isFull and '' or 'p' .. ARGV[i]
       end
-      if entry.exists then
-        entry.value = entry.value or values[2 * i]
-        add(entry)
+      local values = redis.call('HMGET', S.kv, unpack(fields))
+      for i = 1, #fields / 2 do
+        local entry = entryOf(ARGV[first + i - 1], values[2 * i - 1])
+        if entry.due then
+          expire(entry)
+        end
+        if entry.exists then
+          add(entry, isFull and 0 or entry.value or values[2 * i])
+        end
       end
     end
     page[1] = S.head
@@ -526,7 +514,7 @@ local function readPage(at, maxBytes)
         page[2] = 1
         return false
       end
-      add(entry)
+      add(entry, payload(entry))
       found = found + 1
     end
     return true

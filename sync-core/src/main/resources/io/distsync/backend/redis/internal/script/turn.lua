@@ -43,7 +43,7 @@ local succeeded, result = pcall(function()
   end
   places[id] = place
   handOver()
-  return hasTurn(place) and (withEntries({'P'}, place, math.huge) or {'R'}) or {'W'}
+  return hasTurn(place) and (withEntries({'P'}, place, 4194304) or {'R'}) or {'W'}
 end)
 
 if not succeeded then

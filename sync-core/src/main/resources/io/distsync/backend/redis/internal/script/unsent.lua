@@ -4,7 +4,7 @@
 -- Saves the unsent commits of the topic that end before the revision. Callers use pcall, because a damaged outbox must
 -- not abort a commit halfway. An id that stays behind counts as lost when a node tries to send it.
 local function saveUnsent(before)
-  local stream, outbox, saved, records = KEYS[2], KEYS[10], KEYS[11], KEYS[12]
+  local stream, surplus, outbox, saved, records = KEYS[2], KEYS[10], KEYS[11], KEYS[12], KEYS[13]
   local waiting = redis.call('ZCARD', outbox)
   local commit = waiting > 0 and redis.call('XRANGE', stream, '-', '+', 'COUNT', 1)[1]
   if not commit then

@@ -54,8 +54,8 @@ class ScriptArgumentsTest {
             for (Mutation mutation : mutations) {
                 assertThat(reader.mutation()).isEqualTo(described(mutation));
             }
-            List<String> read = texts(ScriptArguments.read("t", selection, 0));
-            assertThat(reader.rest()).isEqualTo(read.subList(1, read.size() - 1));
+            List<String> read = texts(ScriptArguments.read("t", selection, 0, 0));
+            assertThat(reader.rest()).isEqualTo(read.subList(1, read.size() - 2));
         });
     }
 
@@ -86,7 +86,7 @@ class ScriptArgumentsTest {
                             || (isDescending(range)
                                     ? key.compareTo(range.after()) < 0
                                     : key.compareTo(range.after()) > 0));
-            byte[][] read = ScriptArguments.read("t", range, 0);
+            byte[][] read = ScriptArguments.read("t", range, 0, 0);
             byte[][] page = ScriptArguments.page("t", range, 0);
 
             if (key.isEmpty()) {
