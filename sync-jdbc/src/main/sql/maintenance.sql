@@ -41,6 +41,7 @@ BEGIN
     SELECT s.layout, s.oldest_layout, sync_needs_grace()
             OR (SELECT min(deadline) FROM sync_entry) <= v_now OR (SELECT min(review_at) FROM sync_topic) <= v_now
             OR (SELECT min(due_at) FROM sync_eviction) <= v_now OR EXISTS (SELECT FROM sync_staged_topics())
+            OR EXISTS (SELECT FROM sync_surplus WHERE topic > '' AND due_at <= v_now)
         INTO STRICT layout, oldest_layout, needs_sweep FROM sync_store s WHERE singleton;
     SELECT array_agg(topic), array_agg(ARRAY[epoch, revision, link]), array_agg(topic) FILTER (WHERE sync_needs_use(t, v_now))
         INTO topics, heads, v_unused FROM sync_topic t WHERE topic = ANY (p_topics);
@@ -92,7 +93,7 @@ END $$;
 
 -- Expires overdue entries and reviews idle topics, at most p_limit of each. Returns a row for each topic that it has
 -- visited. busy_keys lists the overdue keys of a topic that another transaction has locked. Ends with a move in each topic
--- that has staged rows.
+-- that has staged rows, and with a step of trimming in a few topics whose surplus is due.
 CREATE OR REPLACE FUNCTION sync_sweep(p_limit integer, p_second_look integer, p_timeout integer)
 RETURNS TABLE (visited text, new_head bigint[], busy_keys bytea[]) LANGUAGE plpgsql AS $$
 DECLARE
@@ -177,5 +178,18 @@ BEGIN
             END IF;
         EXCEPTION WHEN lock_not_available OR SQLSTATE 'DS000' THEN -- the calls to a damaged topic report it
         END;
+    END LOOP;
+
+    new_head := NULL;
+    FOR visited IN
+        SELECT topic FROM sync_surplus WHERE topic > '' AND due_at <= v_now ORDER BY due_at LIMIT 8 FOR UPDATE SKIP LOCKED
+    LOOP
+        SELECT * INTO head FROM sync_topic WHERE topic = visited AND loaded_parts IS NULL FOR NO KEY UPDATE SKIP LOCKED;
+        IF FOUND THEN
+            PERFORM sync_trim(head, v_now);
+            RETURN NEXT;
+        ELSIF NOT EXISTS (SELECT FROM sync_topic WHERE topic = visited AND loaded_parts IS NULL) THEN
+            DELETE FROM sync_surplus WHERE topic = visited;
+        END IF;
     END LOOP;
 END $$;

@@ -38,7 +38,7 @@ BEGIN
     INSERT INTO sync_entry (topic, key, epoch, revision, link, payload) VALUES ('', '', 0, 0, 0, '') ON CONFLICT DO NOTHING;
     INSERT INTO sync_log VALUES ('', 0, 0, 0, 0, 0, NULL, NULL, NULL, 0, 0, '', '{}', '{}', '{}') ON CONFLICT DO NOTHING;
     INSERT INTO sync_fence VALUES ('', '', 0, 0, 0) ON CONFLICT DO NOTHING;
-    INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (3, 1, sync_incarnation(), 0)
+    INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (4, 1, sync_incarnation(), 0)
         ON CONFLICT DO NOTHING;
 END $$;
 

@@ -51,7 +51,7 @@ class PostgresMigrationReleaseTest {
             });
 
             Node current = NodeProcess.launch(processes, Release.current(), store.arguments());
-            eventually().until(() -> store.server().query("postgres", "SELECT layout FROM sync_store"), "3"::equals);
+            eventually().until(() -> store.server().query("postgres", "SELECT layout FROM sync_store"), "4"::equals);
             current.increment("state", 20);
             stopped.set(true);
             load.join();

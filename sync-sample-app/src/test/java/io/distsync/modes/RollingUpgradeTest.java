@@ -50,7 +50,7 @@ class RollingUpgradeTest {
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    private static final String LATEST_LAYOUT = "3";
+    private static final String LATEST_LAYOUT = "4";
 
     /** A map of several pages. */
     private static final int SMALL = 3_000;
@@ -85,9 +85,12 @@ class RollingUpgradeTest {
             options.add("--keep-layout");
             replaceOldest(store, CURRENT);
             assertThat(layout(store)).isEqualTo("2");
-            String script = new ClassPathResource("io/distsync/backend/jdbc/layouts/distsync-layout-3.sql")
-                    .getContentAsString(StandardCharsets.UTF_8);
-            PostgresServer.shared().execute(store.database(), script);
+            for (int layout = 3; layout <= Integer.parseInt(LATEST_LAYOUT); layout++) {
+                String script = new ClassPathResource(
+                                "io/distsync/backend/jdbc/layouts/distsync-layout-" + layout + ".sql")
+                        .getContentAsString(StandardCharsets.UTF_8);
+                PostgresServer.shared().execute(store.database(), script);
+            }
             assertThat(layout(store)).isEqualTo(LATEST_LAYOUT);
             awaitWork(running);
         });

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 enum PostgresScript {
     LAYOUT_1("postgresql/V1__distsync.sql"),
     LAYOUT_2("layouts/distsync-layout-2.sql"),
-    LAYOUT_3("layouts/distsync-layout-3.sql");
+    LAYOUT_3("layouts/distsync-layout-3.sql"),
+    LAYOUT_4("layouts/distsync-layout-4.sql");
 
     private final String resource;
 

@@ -134,7 +134,10 @@ final class PostgresProcedures {
 
         String searchPath = next("SET search_path");
         for (String name : List.of(
-                "postgresql/V1__distsync.sql", "layouts/distsync-layout-2.sql", "layouts/distsync-layout-3.sql")) {
+                "postgresql/V1__distsync.sql",
+                "layouts/distsync-layout-2.sql",
+                "layouts/distsync-layout-3.sql",
+                "layouts/distsync-layout-4.sql")) {
             String script = Repository.read(SCRIPTS + name);
             int block = script.lastIndexOf("DO $$");
             server.execute(DATABASE, searchPath + ";" + script.substring(block, script.indexOf("$$;", block) + 2));

@@ -55,14 +55,14 @@ public final class JdbcFixture implements BackendFixture {
         this.admin = connect();
         if (holds("to_regclass('clock') IS NULL")) {
             execute("CREATE SCHEMA " + schema + ";" + PostgresScript.LAYOUT_1.text() + PostgresScript.LAYOUT_2.text()
-                    + PostgresScript.LAYOUT_3.text()
+                    + PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text()
                     + ";"
                     + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
                     + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM " + schema
                     + ".clock'");
         } else {
             execute(forEachTable("DELETE FROM %s WHERE topic <> '';") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
-                    + "DELETE FROM sync_place; UPDATE sync_topic SET next_epoch = 0;"
+                    + "DELETE FROM sync_place; DELETE FROM sync_surplus; UPDATE sync_topic SET next_epoch = 0;"
                     + "UPDATE sync_store SET dropped_epoch = 0, incarnation = sync_incarnation()");
         }
     }

@@ -123,11 +123,11 @@ class PostgresMigrationTest {
             assertThat(node.info().details()).containsEntry("layout", "2");
             assertThat(node.info().details().get("neededScript")).endsWith("distsync-layout-3.sql");
 
-            execute(PostgresScript.LAYOUT_3.text());
+            execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
 
             eventually()
                     .untilAsserted(() -> assertThat(node.info().details())
-                            .containsEntry("layout", "3")
+                            .containsEntry("layout", "4")
                             .doesNotContainKey("neededScript"));
             assertThat(logged("distsync-layout-2.sql")).isOne();
         }
@@ -144,7 +144,8 @@ class PostgresMigrationTest {
                 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA shop TO %1$s;
                 RESET ROLE; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO %1$s_stranger""".formatted(user, PostgresScript.LAYOUT_1.text()));
 
-        execute("SET search_path = shop;" + PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text());
+        execute("SET search_path = shop;" + PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text()
+                + PostgresScript.LAYOUT_4.text());
 
         assertThat(server.query(database, """
                 SELECT (SELECT count(DISTINCT (relowner, relacl::text)) FROM pg_class WHERE relnamespace = shop AND relkind = 'r')
@@ -174,10 +175,25 @@ class PostgresMigrationTest {
     }
 
     @Test
+    void fourthScriptNeedsLayoutThreeIsRepeatableAndNeverLowersTheLayout() {
+        String script = PostgresScript.LAYOUT_4.text();
+        execute(PostgresScript.LAYOUT_2.text());
+        assertThatThrownBy(() -> execute(script)).hasMessageContaining("distsync-layout-3.sql");
+        execute(PostgresScript.LAYOUT_3.text());
+        startAndTakeATurn(user);
+        execute(script + script);
+        execute("TRUNCATE sync_store, sync_topic, sync_entry, sync_log, sync_fence; SELECT sync_initialize()");
+        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("4");
+        execute("UPDATE sync_store SET layout = 5");
+
+        assertThatThrownBy(() -> execute(script)).hasMessageContaining("later layout");
+    }
+
+    @Test
     void replacedFunctionsKeepTheirSettings() {
         execute(PostgresScript.LAYOUT_2.text() + "CREATE TABLE settings AS SELECT oid, proconfig FROM pg_proc");
 
-        execute(PostgresScript.LAYOUT_3.text());
+        execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
 
         assertThat(server.query(
                         database,
@@ -192,7 +208,7 @@ class PostgresMigrationTest {
 
         startAndTakeATurn("postgres");
 
-        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("3");
+        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("4");
     }
 
     @Test
@@ -207,10 +223,10 @@ class PostgresMigrationTest {
 
     @Test
     @FullBuildTest
-    void dumpOfLayoutTwoReplacesAStoreOfLayoutThree() {
+    void dumpOfLayoutTwoReplacesAStoreOfTheLatestLayout() {
         execute(PostgresScript.LAYOUT_2.text());
         String dump = server.dump(database, "--clean", "--if-exists");
-        execute(PostgresScript.LAYOUT_3.text());
+        execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
 
         server.restore(database, dump);
 

@@ -27,7 +27,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 class PostgresSchemaTest {
 
     private static final Topic<Long> COUNT = Topic.of("count", Long.class).withInitial(() -> 0L);
-    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 4, oldest_layout = 4";
+    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 5, oldest_layout = 5";
 
     private final PostgresServer server = PostgresServer.shared();
     private final String database = server.createDatabase();
@@ -56,11 +56,11 @@ class PostgresSchemaTest {
     @DisplayName("S18: a node refuses a layout that it does not know, and accepts a compatible one")
     void unknownLayoutIsRefusedAtTheStart() {
         increment(builder());
-        server.execute(database, "UPDATE sync_store SET layout = 4");
+        server.execute(database, "UPDATE sync_store SET layout = 5");
         assertThat(increment(builder())).isEqualTo(2);
 
         server.execute(database, NEWER_LAYOUT);
-        assertRefused(builder(), Problem.UNKNOWN_LAYOUT, "layout 4");
+        assertRefused(builder(), Problem.UNKNOWN_LAYOUT, "layout 5");
     }
 
     @Test
@@ -74,7 +74,7 @@ class PostgresSchemaTest {
 
             eventually()
                     .untilAsserted(() ->
-                            assertThat(backend.info().details().get("problem")).contains("layout 4"));
+                            assertThat(backend.info().details().get("problem")).contains("layout 5"));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
             assertThat(server.query(database, "SELECT max(revision) FROM sync_topic"))
@@ -150,7 +150,9 @@ class PostgresSchemaTest {
         increment(builder().schema("before"));
         server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
         for (PostgresScript layout : PostgresScript.values()) {
-            assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
+            if (layout != PostgresScript.LAYOUT_4) { // The earlier blocks have bound all its functions.
+                assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
+            }
 
             String script = layout.text();
             int block = script.lastIndexOf("DO $$");

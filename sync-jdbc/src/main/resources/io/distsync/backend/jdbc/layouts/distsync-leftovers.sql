@@ -55,6 +55,7 @@ BEGIN
         @.sync_lock_queue(text),
         @.sync_lock_release(text, bytea[]),
         @.sync_lock_stream(text, bytea),
+        @.sync_log_bytes(integer, text, bytea[], bytea),
         @.sync_millis_left(integer),
         @.sync_move(text, bigint),
         @.sync_move_all(text, boolean),
