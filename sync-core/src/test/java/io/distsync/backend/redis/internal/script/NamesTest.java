@@ -55,11 +55,11 @@ class NamesTest {
             shared.retainAll(texts(CLUSTER.keys(other)));
 
             if (one.equals(other)) {
-                assertThat(shared).hasSize(13);
+                assertThat(shared).hasSize(14);
             } else {
                 assertThat(shared)
-                        .allMatch(name ->
-                                name.matches("shop:(due|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
+                        .allMatch(name -> name.matches(
+                                "shop:(due(:surplus)?|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
             }
         });
     }

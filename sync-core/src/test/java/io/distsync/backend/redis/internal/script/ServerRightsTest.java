@@ -17,8 +17,8 @@ class ServerRightsTest {
     /** The handshake must not require their commands, because a user without caches may lack them. */
     private static final Set<String> CACHE_SCRIPTS = Set.of("cache.lua", "cache-write.lua");
 
-    /** The handshake must not require these commands, because a user from before the inventory may lack them. */
-    private static final Set<String> ADMIN_COMMANDS = Set.of("SCAN", "HSCAN", "MEMORY");
+    /** The handshake must not require these commands, because a user of an earlier release may lack them. */
+    private static final Set<String> OPTIONAL_COMMANDS = Set.of("SCAN", "HSCAN", "MEMORY", "HSTRLEN");
 
     @Test
     void permissionCheckCoversEveryCommandOfTheScripts() {
@@ -28,7 +28,7 @@ class ServerRightsTest {
                         .filter(script -> !script.endsWith("rights.lua"))
                         .filter(script -> CACHE_SCRIPTS.stream().noneMatch(script::endsWith))
                         .flatMap(script -> commands(Repository.read(script)))
-                        .filter(command -> !ADMIN_COMMANDS.contains(command))
+                        .filter(command -> !OPTIONAL_COMMANDS.contains(command))
                         .collect(Collectors.toSet());
 
         assertThat(used).contains("HSET", "XADD", "ZADD");
@@ -48,8 +48,8 @@ class ServerRightsTest {
     }
 
     @Test
-    void manualListsTheCommandsThatOnlyAdministrationNeeds() {
-        assertThat(ADMIN_COMMANDS).allSatisfy(command -> {
+    void manualListsTheOptionalCommands() {
+        assertThat(OPTIONAL_COMMANDS).allSatisfy(command -> {
             assertThat(Repository.read("docs/modes/redis.md")).contains("`" + command);
             assertThat(Scripts.load("rights.lua")).doesNotContain("'" + command + "'");
         });
