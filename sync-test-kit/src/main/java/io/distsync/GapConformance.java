@@ -36,7 +36,9 @@ abstract class GapConformance {
     /** Removes an entry, and writes until the log has lost that removal. */
     private void removeUnnoticed(SyncMap<Counter> map, String key) {
         map.remove(key);
-        nodes().fill(map.topic(), "filler", 1_300);
+        for (int i = 0; i < 20; i++) { // A store may keep larger commits beyond the retention.
+            nodes().fill(map.topic(), "filler" + i + "-", 65);
+        }
     }
 
     @Test

@@ -58,7 +58,8 @@ end
 -- Earlier releases do not write it.
 -- The fields `expiries` and `large` list `revision:time` for the first expiry and the first large commit of each recent
 -- second, oldest first. Release 0.4.0 writes and obeys only `expiries`, and earlier releases know neither.
--- The field `surplus` holds the value of `retention`, a bar, and `last id:bytes` for each segment of the surplus.
+-- The field `surplus` holds the value of `retention`, a bar, the revision up to which the log is trimmed, and
+-- `last id:bytes` for each segment of the surplus.
 S.retention = stored[1] and stored[2] and stored[3]
 S.missing = not (stored[1] and stored[2])
 S.infoChanged = S.missing
@@ -231,14 +232,14 @@ local function eachCommit(command, from, to)
   end
 end
 
--- Returns the id of the last commit that ends before a revision, if there is one. It reads one commit for each epoch.
+-- Returns the id and the record of the last commit that ends before a revision. It reads one commit for each epoch.
 local function commitBefore(revision)
   local epoch = S.epoch
   while revision > 1 do
-    local id = eachCommit('XREVRANGE', text(epoch) .. '-' .. text(revision - 1), '-')()
+    local id, record = eachCommit('XREVRANGE', text(epoch) .. '-' .. text(revision - 1), '-')()
     local e, last = parseVersion(id or '0-0')
     if last < revision then
-      return id
+      return id, record
     end
     epoch = e
   end

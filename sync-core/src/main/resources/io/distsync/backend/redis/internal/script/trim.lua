@@ -31,20 +31,23 @@ local function trim(count)
   local MAX_AGED_BYTES, MAX_MEASURED_BYTES = 1048576, 8388608
   local fields = redis.call('HMGET', S.kv, 'expiries', 'large', 'surplus')
   local ids, sizes = {}, {} -- the segments, oldest first
+  local trimmed = 1
   if fields[3] and match(fields[3], '^[^|]*') == S.retention then
+    trimmed = tonumber(match(fields[3], '|(%d+) ')) or 1
     for id, bytes in string.gmatch(fields[3], '(%d+%-%d+):(%d+)') do
       ids[#ids + 1], sizes[#sizes + 1] = id, tonumber(bytes)
     end
   end
-  local unmeasured = ids[1] and '(' .. ids[#ids] or '-'
 
   local function revisionOf(id)
     return tonumber(match(id, '%d+$'))
   end
 
+  local measured, unmeasured = ids[1] and revisionOf(ids[#ids]) or 0, ids[1] and '(' .. ids[#ids] or '-'
+
   -- Returns the first revision that the count or the age retains, or an earlier one and true after too much work.
   local function firstRetained()
-    local first, bytes = ids[1] and revisionOf(ids[#ids]) + 1 or 0, 0
+    local first, bytes = measured + 1, 0
     for id, record in eachCommit('XRANGE', unmeasured, '+') do
       local last = revisionOf(id)
       -- A malformed entry counts as oldest.
@@ -76,14 +79,15 @@ local function trim(count)
   -- Keeps the newest commits from `first` to the retention that fit the limit. Only measured commits stay. Returns
   -- their first revision, their bytes and their segments.
   local function fit(first, limit)
-    local newest, bytes = commitBefore(from), 0
-    for id, record in eachCommit('XREVRANGE', newest or '-', unmeasured) do
+    local id, record = commitBefore(from)
+    local newest, bytes, earlier = id, 0, id and eachCommit('XREVRANGE', '(' .. id, unmeasured)
+    while id and revisionOf(id) > measured do
       local sum = bytes + #record + @entry-bytes@
       if revisionOf(id) < first or sum > math.min(limit, MAX_MEASURED_BYTES) then
         first = math.max(first, revisionOf(id) + 1)
         break
       end
-      bytes = sum
+      bytes, id, record = sum, earlier()
     end
     local added, oldest = bytes, #ids + 1
     for i = #ids, 1, -1 do
@@ -147,7 +151,7 @@ local function trim(count)
       first, bytes, segments = fit(wanted, (surplusLimit(total, S.isFull, S.share) - others) / 2)
     end
     if bytes > 0 then
-      redis.call('HSET', S.kv, 'surplus', S.retention .. '|' .. segments)
+      redis.call('HSET', S.kv, 'surplus', S.retention .. '|' .. text(math.max(first, trimmed)) .. ' ' .. segments)
     else
       redis.call('HDEL', S.kv, 'surplus')
     end
@@ -155,7 +159,7 @@ local function trim(count)
     setScore(' ' .. S.topic, -bytes)
     setScore(S.topic, hasMore and S.now or bytes > 0 and due or 0)
   end
-  if first > 1 then
+  if first > trimmed then
     removeBefore(first)
   end
   return hasMore
