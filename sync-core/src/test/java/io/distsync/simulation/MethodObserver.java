@@ -282,4 +282,9 @@ final class MethodObserver extends Observer {
     private List<Shard> heldShards() {
         return duty == null ? served : duty.held;
     }
+
+    @Override
+    boolean isTakingOver() {
+        return served.stream().anyMatch(shard -> shard.takesOver);
+    }
 }

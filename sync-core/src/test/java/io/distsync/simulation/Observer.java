@@ -60,6 +60,11 @@ abstract class Observer {
         return !closed && !node.process.isDead();
     }
 
+    /** A take-over repeats contents, which the listener may have reached while its node was disconnected. */
+    boolean isTakingOver() {
+        return false;
+    }
+
     final boolean isSlow() {
         return slow;
     }
@@ -107,6 +112,7 @@ abstract class Observer {
     final void checkViewsShow(@Nullable Change change) {
         if (change == null
                 || journal.isLost(change.version())
+                || (isTakingOver() && journal.momentOf(change.version()) <= peers.feed.connectedAt())
                 || world.now() - Math.max(openedMillis, workload.storedAtMillis(change))
                         >= SimulatedNode.TIMEOUT.toMillis()) {
             return;
