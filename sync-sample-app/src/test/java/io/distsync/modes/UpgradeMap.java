@@ -46,7 +46,8 @@ final class UpgradeMap {
     static final Topic<Item> TOPIC = Topic.of("items", Item.class).withRetention(Retention.changes(256));
 
     private static final String ITEM = "item/";
-    private static final Item NEW = new Item(List.of(), "x".repeat(900));
+    private static final int MAX_PADDING = 900;
+    private static final int MAX_TOTAL_PADDING = 36_000_000;
     private static final int PAGE = 250;
 
     record Item(List<String> writes, String padding) {
@@ -66,6 +67,7 @@ final class UpgradeMap {
 
     private final String node;
     private final int size;
+    private final Item unwritten;
     private final SyncMap<Item> map;
     private final Map<String, Digest> copy = new ConcurrentHashMap<>();
 
@@ -75,6 +77,7 @@ final class UpgradeMap {
     UpgradeMap(String node, SyncService service, int size) {
         this.node = node;
         this.size = size;
+        unwritten = new Item(List.of(), "x".repeat(Math.min(MAX_PADDING, MAX_TOTAL_PADDING / size)));
         map = service.map(TOPIC);
     }
 
@@ -117,7 +120,7 @@ final class UpgradeMap {
             List<String> keys = IntStream.range(first, Math.min(size, first + PAGE))
                     .mapToObj(UpgradeMap::key)
                     .toList();
-            var unused = map.commit(commit -> keys.forEach(key -> commit.put(key, NEW)));
+            var unused = map.commit(commit -> keys.forEach(key -> commit.put(key, unwritten)));
         }
     }
 
@@ -185,7 +188,7 @@ final class UpgradeMap {
     private void awaitListener() {
         String key = "marker/" + node;
         for (int i = 0; i < 3; i++) {
-            Digest marker = Digest.of(map.put(key, NEW));
+            Digest marker = Digest.of(map.put(key, unwritten));
             eventually().atMost(Jvm.PATIENCE).dontCatchUncaughtExceptions().until(() -> marker.equals(copy.get(key)));
         }
     }
