@@ -105,7 +105,7 @@ final class RedisStore implements Store {
     private static boolean isExpected(String key) {
         Matcher topic = TOPIC.matcher(key);
         if (!topic.find()) {
-            return Set.of("due", "due:surplus", "expiring", "floor", "slots", "outbox")
+            return Set.of("due", "keys:surplus", "expiring", "floor", "slots", "outbox")
                     .contains(key);
         }
         return key.startsWith("lease:")

@@ -212,7 +212,7 @@ public final class Names {
 
     /** Returns the key of the topics whose logs exceed their retention. */
     public byte[] surplus(int slot) {
-        return key("due:surplus" + tag(slot));
+        return key("keys:surplus" + tag(slot));
     }
 
     /** Returns the key of the topics that need a sweep, sorted by due time. */

@@ -45,7 +45,7 @@ need('req:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'HSETNX', 'f', 'v'},
   {'RENAME', ARGV[1] .. 'old:{a}' .. suffix})
 need('old:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'UNLINK'})
 need('floor', {'GET'}, {'SET', 'v', 'none'}, {'STRLEN'})
-local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring', 'due:surplus'}
+local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring', 'keys:surplus'}
 if ARGV[5] == 'yes' then
   sorted[6], sorted[7] = 'outbox', 'outbox:saved'
   need('outbox:records', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'})

@@ -59,7 +59,7 @@ class NamesTest {
             } else {
                 assertThat(shared)
                         .allMatch(name -> name.matches(
-                                "shop:(due(:surplus)?|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
+                                "shop:(due|keys:surplus|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
             }
         });
     }
