@@ -112,7 +112,7 @@ abstract class Observer {
     final void checkViewsShow(@Nullable Change change) {
         if (change == null
                 || journal.isLost(change.version())
-                || (isTakingOver() && journal.momentOf(change.version()) <= peers.feed.connectedAt())
+                || (isTakingOver() && journal.momentOf(change.version()) <= peers.feed.confirmedAt())
                 || world.now() - Math.max(openedMillis, workload.storedAtMillis(change))
                         >= SimulatedNode.TIMEOUT.toMillis()) {
             return;

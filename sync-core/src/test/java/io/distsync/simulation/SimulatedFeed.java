@@ -63,6 +63,7 @@ final class SimulatedFeed {
     private boolean confirmed;
     private boolean headIsDue;
     private int connectedAt;
+    private int confirmedAt;
     private int gaps;
     private int lastGap = Journal.NEVER;
     private boolean hasLoadedEverything;
@@ -113,6 +114,7 @@ final class SimulatedFeed {
                 sendInOrder(() -> {
                     confirmed = true;
                     connectedAt = moment;
+                    confirmedAt = world.store.journal(topic).now();
                     world.log.note(topic, node.name, "learns that its feed is connected");
                     List.copyOf(followers).forEach(Follower::connected);
                 });
@@ -216,6 +218,11 @@ final class SimulatedFeed {
     /** Returns the moment of the journal at which the store has opened the last channel that the followers know of. */
     int connectedAt() {
         return connectedAt;
+    }
+
+    /** Returns the moment at which the followers have learnt of that channel. */
+    int confirmedAt() {
+        return confirmedAt;
     }
 
     boolean isConnected() {
