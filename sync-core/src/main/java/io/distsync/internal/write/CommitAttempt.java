@@ -137,7 +137,10 @@ final class CommitAttempt<T> {
     private boolean enter() {
         Throttle throttle = client.throttle();
         if (throttle != null && !batch.isEmpty()) {
-            step = throttle.enterWrite(batch.get(0), hasEntered);
+            CommitOperation<T> explicit = explicitCommit();
+            step = throttle.enterWrite(
+                    explicit != null && explicit.onlyAppends(),
+                    hasEntered || batch.get(0).needsTurn());
             hasEntered = true;
         }
         return step == null;

@@ -74,12 +74,12 @@ final class Throttle {
     /**
      * Returns the slot for which a batch must wait, or {@code null} if it may send.
      *
-     * @param hasEntered whether the batch has already sent a request, whose result would become outdated during a wait
+     * @param hasEntered whether the batch has already sent a request or taken a turn, which a wait would waste
      */
     @Nullable
-    CompletableFuture<Slot> enterWrite(WriteOperation<?, ?> first, boolean hasEntered) {
-        boolean isAcquisition = isQueue && first instanceof CommitOperation<?> commit && commit.onlyAppends();
-        if ((coordinates && !isAcquisition) || ((hasEntered || first.needsTurn()) && !window.isFull())) {
+    CompletableFuture<Slot> enterWrite(boolean onlyAppends, boolean hasEntered) {
+        boolean isAcquisition = isQueue && onlyAppends;
+        if ((coordinates && !isAcquisition) || (hasEntered && !window.isFull())) {
             return null;
         }
         CompletableFuture<Slot> reserved = new CompletableFuture<>();
