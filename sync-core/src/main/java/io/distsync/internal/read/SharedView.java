@@ -156,7 +156,8 @@ final class SharedView<T> extends View<T> {
         if (hasData && format.topic().options().idleMillis() == Long.MAX_VALUE) {
             Rewinds.onReset(context.backend(), format.topic().name(), gap.from(), gap.to());
         }
-        if (feedState() == FeedState.CURRENT || !gap.to().isNewerThan(gap.from())) {
+        boolean wroteAfterLoss = facts.newest(cell -> true).epoch() > gap.from().epoch();
+        if (feedState() == FeedState.CURRENT || !(wroteAfterLoss || gap.to().isNewerThan(gap.from()))) {
             facts.expectInReload();
         }
         LogEvent.VIEW_RESET
