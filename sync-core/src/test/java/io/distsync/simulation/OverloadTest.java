@@ -8,6 +8,7 @@ import io.distsync.backend.Change;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.context.Shedding;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
@@ -58,6 +59,7 @@ class OverloadTest {
     private int written;
     private int unknown;
     private int shed;
+    private long startOfLastFailure;
     private final Set<String> otherFailures = new TreeSet<>();
 
     @BeforeEach
@@ -95,7 +97,7 @@ class OverloadTest {
                 .mapToLong(node -> node.service.status().pendingUpdates())
                 .sum();
         offer(work, capacity / 2, SimulatedNode.TIMEOUT.toSeconds());
-        int failed = shed + unknown;
+        long oneTimeoutAfterPeak = world.now();
         offer(work, capacity / 2, 10);
         world.run(TIMEOUT_MILLIS);
 
@@ -107,7 +109,7 @@ class OverloadTest {
         assertThat(pending)
                 .as("the writes of one timeout, and the first one of each topic")
                 .isLessThan((long) (factor * capacity * TIMEOUT_MILLIS / 1_000) + states.size());
-        assertThat(shed + unknown).as("failures after the recovery").isEqualTo(failed);
+        assertThat(startOfLastFailure).isLessThan(oneTimeoutAfterPeak);
         assertThat(otherFailures).isEmpty();
         assertThat(world.nodes.stream()
                         .mapToLong(node -> Shedding.on(node.link).calls())
@@ -170,6 +172,52 @@ class OverloadTest {
 
         assertThat(shed).isPositive();
         assertThat(quiet).allSatisfy(call -> assertThat(call).isCompleted());
+    }
+
+    @Test
+    @DisplayName("S42: a burst succeeds on a distant store whose requests take one or two round trips")
+    void burstOfSlowerRequestsSucceeds() {
+        SimulatedNode node = world.node("a");
+        world.store.setCapacity(100_000);
+        node.link.setDistance(200);
+        call(Work.READS, node, () -> {});
+        node.link.setDistance(400);
+
+        IntStream.range(0, 10_000).forEach(i -> call(Work.READS, node, () -> {}));
+        world.run(2 * TIMEOUT_MILLIS);
+
+        assertThat(succeeded).isEqualTo(10_001);
+    }
+
+    @Test
+    @DisplayName("S42: a flood of acquisitions leaves room for the work of the holders")
+    void holdersOfLocksMakeProgress() {
+        SimulatedNode node = world.node("a");
+        SyncLocks locks = LockWorkload.locksOf(world, node);
+        for (int order = 0; order < 20_000; order++) {
+            var unused = locks.tryLockAsync("order" + order, Duration.ofSeconds(10))
+                    .thenAccept(grant -> grant.ifPresent(held -> call(Work.UPDATES_OF_MAP, node, held::releaseAsync)));
+            world.run(1);
+        }
+
+        int unitsPerOrder = 5;
+        assertThat(succeeded).isGreaterThan(16 * UNITS_PER_SECOND / unitsPerOrder);
+        assertThat(100 * shed).as("shed work of holders").isLessThan(succeeded);
+    }
+
+    @Test
+    @DisplayName("S42: values that the store cannot take in time do not fill the heap")
+    void waitingValuesAreBounded() {
+        world.nodes.forEach(
+                node -> RecipeMap.of(map(node, "map")).context().memoryBudget().setViewLimit(6_000_000));
+
+        offer(Work.LARGE_PUTS, 600, 10);
+
+        assertThat(world.nodes)
+                .allSatisfy(node ->
+                        assertThat(node.service.status().pendingUpdates()).isBetween(100L, 201L));
+        assertThat(succeeded).isGreaterThan(250);
+        assertThat(otherFailures).isEmpty();
     }
 
     @Test
@@ -245,7 +293,9 @@ class OverloadTest {
                 map(node, "state" + world.random.nextInt(3_000)).updateAsync("state", count -> count + 1);
             default -> reads ? map(node, "map").getAsync(key) : map(node, "map").updateAsync(key, count -> count + 1);
         };
+        long start = world.now();
         var unused = outcome.whenComplete((result, failure) -> {
+            startOfLastFailure = Math.max(startOfLastFailure, failure == null ? 0 : start);
             if (failure == null) {
                 succeeded++;
                 written += reads ? 0 : 1;

@@ -1,6 +1,7 @@
 package io.distsync.internal.context;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -41,6 +42,8 @@ public final class RequestWindow {
     private final Scheduler timer;
     private final Shedding shedding;
     private final StorePace pace;
+    private final WaitingValues values;
+    private final Lane acquisitions = new Lane();
 
     /** The slots that count against the limit, oldest first. */
     private final Set<Slot> moving = new LinkedHashSet<>();
@@ -56,20 +59,30 @@ public final class RequestWindow {
     private boolean closed;
     private volatile long roundTripNanos;
 
-    private RequestWindow(TimeSource time, Scheduler timer, Shedding shedding) {
+    private RequestWindow(TimeSource time, Scheduler timer, SyncBackend backend) {
+        this.values = new WaitingValues(MemoryBudget.of(backend.unwrap()), time);
         this.time = time;
         this.timer = timer;
-        this.shedding = shedding;
+        this.shedding = Shedding.on(backend);
         this.pace = new StorePace(time.nanos());
     }
 
     /** Returns a new window, or {@code null} in local mode, whose requests need no I/O. */
     public static @Nullable RequestWindow of(SyncBackend backend, TimeSource time, Scheduler timer) {
-        return backend.info().serializes() ? new RequestWindow(time, timer, Shedding.on(backend)) : null;
+        return backend.info().serializes() ? new RequestWindow(time, timer, backend) : null;
     }
 
     public Lane newLane() {
         return new Lane();
+    }
+
+    /** Returns the lane in which all locks and semaphores wait, so that many names do not displace the work of their holders. */
+    public Lane acquisitions() {
+        return acquisitions;
+    }
+
+    public WaitingValues values() {
+        return values;
     }
 
     public Shedding shedding() {
@@ -214,19 +227,16 @@ public final class RequestWindow {
             }
         }
 
-        /** Removes a waiter, unless it has started. */
-        public void leave(WaitingCall waiter) {
+        /** Removes a waiter. Returns false if it has started. */
+        public boolean leave(WaitingCall waiter) {
             synchronized (RequestWindow.this) {
-                if (!waiters.isEmpty() && waiters.remove(waiter) && waiters.isEmpty()) {
+                boolean hasLeft = !waiters.isEmpty() && waiters.remove(waiter);
+                if (hasLeft && waiters.isEmpty()) {
                     waiters = Set.of();
                     waiting.remove(this);
                 }
+                return hasLeft;
             }
-        }
-
-        /** Starts the first waiter, if any, out of turn. */
-        public void expedite() {
-            start(() -> waiters.isEmpty() ? null : this);
         }
 
         public boolean hasNothingInFlight() {

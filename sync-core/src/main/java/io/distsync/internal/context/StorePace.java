@@ -22,7 +22,11 @@ final class StorePace {
     static final long MIN_BYTES = 32L * REQUEST_BYTES;
     static final long MAX_BYTES = 16L << 20;
 
-    private static final int GROWTH = 4;
+    /** The weights of a reply that has met no queue, from a near and from a distant store. */
+    private static final int NEAR_GROWTH = 4;
+
+    private static final int DISTANT_GROWTH = 8;
+    private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A longer round trip stems from a queue, not from distance. */
     private static final long MAX_DISTANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -59,7 +63,9 @@ final class StorePace {
         fastestNanos = Math.min(fastestNanos, nanos);
         peakNanos = decayingPeak(peakNanos, nanos);
         recentNanos = decayingPeak(recentNanos, Math.min(nanos, peakAtSend));
-        double factor = nanos <= fastestNanos + fastestNanos / 2 ? GROWTH : Math.min(1, (double) HORIZON_NANOS / nanos);
+        boolean hasQueued = 2 * nanos > 5 * fastestNanos; // A backend needs two round trips for some requests.
+        int growth = fastestNanos < NEAR_NANOS ? NEAR_GROWTH : DISTANT_GROWTH;
+        double factor = hasQueued ? Math.min(1, (double) HORIZON_NANOS / nanos) : growth;
         answeredBytes = answeredBytes(now) + factor * bytes;
         repliedAt = now;
     }

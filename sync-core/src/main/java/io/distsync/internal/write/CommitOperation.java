@@ -12,6 +12,7 @@ import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.CommitResult.FailedCheck;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.error.SyncException;
@@ -51,6 +52,16 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     /** Returns whether the commit only adds entries under sequential keys, as the acquisition of a lock does. */
     boolean onlyAppends() {
         return !mutations.isEmpty() && mutations.stream().allMatch(Mutation.PutSequential.class::isInstance);
+    }
+
+    @Override
+    long valueBytes() {
+        long bytes = 0;
+        for (Mutation mutation : mutations) {
+            Payload payload = mutation.payload();
+            bytes += payload == null ? 0 : Math.max(0, payload.knownSize());
+        }
+        return bytes;
     }
 
     @Override

@@ -313,7 +313,8 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         return isDone();
     }
 
-    private boolean shed() {
+    /** Fails the operation because of overload, unless it is sent or done. */
+    final boolean shed() {
         String message = client.describeTimeout(isDelayedByContention(), true) + "; it was not sent";
         if (!transition(UNSENT, new Failure(new DeadlineExceededException(message)))) {
             return false;

@@ -38,6 +38,11 @@ final class Operations {
             }
         }
 
+        @Override
+        final long valueBytes() {
+            return payload == null ? 0 : payload.knownSize();
+        }
+
         /** Throws if the value was refused, so that an asynchronous call reports the reason through its future. */
         final Payload payload() {
             if (refusal != null) {

@@ -49,6 +49,7 @@ final class Throttle {
 
     private final boolean isQueue;
     private volatile long failedAt;
+    private volatile @Nullable WaitingCall acquisition;
 
     /** The round trip of the last commit, without the time in which its reply has waited for the combiner. */
     private volatile long commitNanos;
@@ -83,7 +84,17 @@ final class Throttle {
             return null;
         }
         CompletableFuture<Slot> reserved = new CompletableFuture<>();
-        return writes.enter(reserved::complete) ? null : reserved;
+        WaitingCall batch = reserved::complete;
+        acquisition = isAcquisition ? batch : null;
+        return (isAcquisition ? window.acquisitions() : writes).enter(batch) ? null : reserved;
+    }
+
+    /** Starts a waiting acquisition out of turn. */
+    void expedite() {
+        WaitingCall batch = acquisition;
+        if (batch != null && window.acquisitions().leave(batch)) {
+            batch.onRoom(writes.occupy());
+        }
     }
 
     CompletionStage<Page> read(Supplier<CompletionStage<Page>> request) {

@@ -86,6 +86,9 @@ final class UpdatePipeline<T> {
         if (client.isTraced()) {
             operation.startSpan(client.context().tracing());
         }
+        if (!operation.holdValues()) {
+            return;
+        }
         boolean maySpin = operation.isBlocking() && !client.isRemote();
         if (maySpin ? lock.tryLockSpinning() : lock.tryLock()) {
             operation.confine();

@@ -7,6 +7,8 @@ import io.distsync.error.ConflictException;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.PropagatedHeaders;
+import io.distsync.internal.context.RequestWindow;
+import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.version.Version;
 import java.util.Collection;
@@ -33,11 +35,15 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
         NEVER
     }
 
+    /** Smaller values, such as those of locks and elections, are never refused for lack of memory. */
+    private static final int MIN_COUNTED_BYTES = 1 << 10;
+
     private @Nullable CombiningLock<WriteOperation<T, ?>> lock;
     private SyncTracing.Span span = SyncTracing.Span.NONE;
     private Map<String, String> headers = Map.of();
     private boolean untraced;
     private int conflicts;
+    private long heldBytes;
     private Waiting waiting = Waiting.IN_LINE;
     private volatile boolean needsTurn;
 
@@ -72,6 +78,25 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
     /** Returns the checks that the caller has chosen. */
     List<Check> checks() {
         return List.of();
+    }
+
+    /** Returns the encoded size of the values that the caller has passed. */
+    long valueBytes() {
+        return 0;
+    }
+
+    /** Counts the values until the operation is done. Sheds it, and returns {@code false}, if the node holds too many. */
+    final boolean holdValues() {
+        ServiceContext context = client().context();
+        RequestWindow window = context.window();
+        long bytes = window == null ? 0 : valueBytes();
+        if (window != null && bytes >= MIN_COUNTED_BYTES) {
+            if (!window.values().tryAdd(bytes, context.settings().timeout())) {
+                return !shed();
+            }
+            heldBytes = bytes;
+        }
+        return true;
     }
 
     /** Sets the lock under which the combiner will complete the operation. */
@@ -156,6 +181,9 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
 
     @Override
     final void onDone() {
+        if (heldBytes > 0) {
+            Objects.requireNonNull(client().context().window()).values().remove(heldBytes, failure() == null);
+        }
         super.onDone();
         if (lock != null && failure() instanceof DeadlineExceededException) {
             lock.dropWhile(Operation::isDone);
