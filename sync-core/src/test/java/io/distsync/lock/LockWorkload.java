@@ -28,8 +28,12 @@ public final class LockWorkload implements Workload {
     }
 
     public static SyncLocks locksOf(Simulation world, SimulatedNode node) {
+        return locksOf(world, node, LockOptions.defaults().withLease(LEASE));
+    }
+
+    public static SyncLocks locksOf(Simulation world, SimulatedNode node, LockOptions options) {
         return SyncLocks.builder(node.service)
-                .defaults(LockOptions.defaults().withLease(LEASE))
+                .defaults(options)
                 .time(world.time)
                 .scheduler(node.process)
                 .callbackPool(node.process.threads())

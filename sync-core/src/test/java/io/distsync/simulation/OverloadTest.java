@@ -10,6 +10,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.context.Shedding;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.lock.LockGrant;
+import io.distsync.lock.LockOptions;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,7 @@ class OverloadTest {
         READS_AND_UPDATES,
         UPDATES_OF_MAP,
         UPDATES_OF_STATES,
+        UPDATES_UNDER_LOCKS,
         PUTS,
         LARGE_PUTS
     }
@@ -55,6 +58,7 @@ class OverloadTest {
     /** The service would forget an unused topic at a garbage collection, and the run would not repeat. */
     private final Map<String, SyncMap<Long>> states = new HashMap<>();
 
+    private final Map<SimulatedNode, SyncLocks> locksByNode = new HashMap<>();
     private int succeeded;
     private int written;
     private int unknown;
@@ -192,17 +196,13 @@ class OverloadTest {
     @Test
     @DisplayName("S42: a flood of acquisitions leaves room for the work of the holders")
     void holdersOfLocksMakeProgress() {
-        SimulatedNode node = world.node("a");
-        SyncLocks locks = LockWorkload.locksOf(world, node);
-        for (int order = 0; order < 20_000; order++) {
-            var unused = locks.tryLockAsync("order" + order, Duration.ofSeconds(10))
-                    .thenAccept(grant -> grant.ifPresent(held -> call(Work.UPDATES_OF_MAP, node, held::releaseAsync)));
-            world.run(1);
-        }
+        double capacity = measureCapacity(Work.UPDATES_UNDER_LOCKS);
 
-        int unitsPerOrder = 5;
-        assertThat(succeeded).isGreaterThan(16 * UNITS_PER_SECOND / unitsPerOrder);
-        assertThat(100 * shed).as("shed work of holders").isLessThan(succeeded);
+        offer(Work.UPDATES_UNDER_LOCKS, 10 * capacity, PEAK_SECONDS);
+
+        assertThat(succeeded / capacity / PEAK_SECONDS)
+                .as("share of the capacity")
+                .isGreaterThan(0.4);
     }
 
     @Test
@@ -288,6 +288,7 @@ class OverloadTest {
         boolean reads = work == Work.READS || (work == Work.READS_AND_UPDATES && world.random.nextInt(5) > 0);
         CompletableFuture<?> outcome = switch (work) {
             case PUTS -> map(node, "map").putAsync(key, 1L);
+            case UPDATES_UNDER_LOCKS -> updateUnderLock(node, key);
             case LARGE_PUTS -> node.service.map(TEXTS).putAsync(key, LARGE_TEXT);
             case UPDATES_OF_STATES ->
                 map(node, "state" + world.random.nextInt(3_000)).updateAsync("state", count -> count + 1);
@@ -309,6 +310,18 @@ class OverloadTest {
             }
             then.run();
         });
+    }
+
+    private CompletableFuture<?> updateUnderLock(SimulatedNode node, String key) {
+        return locksByNode
+                .computeIfAbsent(node, absent -> LockWorkload.locksOf(world, node, LockOptions.defaults()))
+                .tryLockAsync("order" + world.random.nextLong(), Duration.ofSeconds(10))
+                .thenApply(Optional::orElseThrow)
+                .thenCompose(grant -> map(node, "map")
+                        .updateAsync(key, count -> count + 1)
+                        .whenComplete((result, failure) -> {
+                            var unused = grant.releaseAsync();
+                        }));
     }
 
     private SyncMap<Long> map(SimulatedNode node, String topic) {

@@ -20,7 +20,8 @@ final class CommitSize {
     /** The time that the size of a commit may add to its round trip. */
     private static final long TARGET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long TARGET_NANOS_IN_OVERLOAD = TARGET_NANOS / 4;
+    private static final long TARGET_NANOS_IN_OVERLOAD = TARGET_NANOS * 3 / 4;
+    private static final long SLOW_NANOS = TARGET_NANOS / 4;
 
     private long maxBytes = FIRST_BYTES;
     private long bytesPerCall = CALL_BYTES;
@@ -46,7 +47,7 @@ final class CommitSize {
 
     /** Returns whether the size of the last commit has delayed it. */
     boolean isSlow() {
-        return lastNanos - emptyNanos > TARGET_NANOS_IN_OVERLOAD;
+        return lastNanos - emptyNanos > SLOW_NANOS;
     }
 
     void onReply(int calls, long valueBytes, long nanos, boolean isOverloaded) {
