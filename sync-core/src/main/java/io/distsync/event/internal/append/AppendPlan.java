@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -115,7 +116,10 @@ final class AppendPlan {
         layout.writeTo(commit);
     }
 
-    /** Adds the checks that reveal waiting nodes, as far as they fit. A waiting node seals a cohort, so members need none. */
+    /**
+     * Adds the checks that reveal waiting nodes, as far as they fit. A waiting node seals a cohort, but a fast node can fill the next one
+     * before that seal arrives. A member therefore has a check when it joins.
+     */
     void watchTurns(CommitBuilder<byte[]> commit, Predicate<String> contended) {
         int room = Limits.MAX_MUTATIONS
                 - OWN_CHECKS
@@ -126,6 +130,12 @@ final class AppendPlan {
             room += each.tail().shared() == null ? 1 : 0;
             boolean due = each.tail().number() / EVENTS_PER_TURN_CHECK != each.version() / EVENTS_PER_TURN_CHECK;
             if (room > 0 && !each.events().isEmpty() && (due || contended.test(each.stream()))) {
+                commit.expectAbsent(RetryTurn.keyOf(each.stream()));
+                room--;
+            }
+        }
+        for (Addition each : division.shared()) {
+            if (room > 0 && !each.tail().isIn(Objects.requireNonNull(division.cohort()))) {
                 commit.expectAbsent(RetryTurn.keyOf(each.stream()));
                 room--;
             }
