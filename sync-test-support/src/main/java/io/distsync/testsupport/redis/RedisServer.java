@@ -144,6 +144,7 @@ public final class RedisServer implements AutoCloseable {
 
     /** Restarts the server after {@link #kill} or {@link #stopWith}, with the same port and data directory. */
     public void start() {
+        AppendOnlyFiles.repair(folder);
         startWith();
     }
 
