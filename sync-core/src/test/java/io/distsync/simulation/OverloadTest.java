@@ -1,6 +1,5 @@
 package io.distsync.simulation;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncMap;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -222,25 +222,37 @@ class OverloadTest {
     }
 
     @Test
-@DisplayName("S33: the writes that an overloaded node does not shed keep their order, and the others have no effect")
-void writesKeepTheirOrder() {
-SyncMap<Long> map = map(world.node("a"), "ordered");
-List<Long> stored = new ArrayList<>();
-world.store.journal("ordered").observe(change -> stored.add(Objects.requireNonNull(change.payload()).integer()));
-List<CompletableFuture<Long>> writes = new ArrayList<>();
-for (long i = 0; i < 10_000; i++) {
-long number = i;
-world.node("a").process.after(2 * i, () -> {
-CompletableFuture<?> write = number % 50 == 0 ? map.commitAsync(commit -> commit.put("last", number)) : map.putAsync("last", number);
-writes.add(write.thenApply(result -> number)); }); }
+    @DisplayName(
+            "S33: the writes that an overloaded node does not shed keep their order, and the others have no effect")
+    void writesKeepTheirOrder() {
+        SyncMap<Long> map = map(world.node("a"), "ordered");
+        List<Long> stored = new ArrayList<>();
+        world.store
+                .journal("ordered")
+                .observe(change ->
+                        stored.add(Objects.requireNonNull(change.payload()).integer()));
+        List<CompletableFuture<Long>> writes = new ArrayList<>();
+        for (long i = 0; i < 10_000; i++) {
+            long number = i;
+            world.node("a").process.after(2 * i, () -> {
+                CompletableFuture<?> write = number % 50 == 0
+                        ? map.commitAsync(commit -> commit.put("last", number))
+                        : map.putAsync("last", number);
+                writes.add(write.thenApply(result -> number));
+            });
+        }
 
-offer(Work.READS, 2 * UNITS_PER_SECOND, 20);
-world.run(2 * TIMEOUT_MILLIS);
+        offer(Work.READS, 5 * UNITS_PER_SECOND, 20);
+        world.run(2 * TIMEOUT_MILLIS);
 
-List<Long> acknowledged = writes.stream().filter(write -> !write.isCompletedExceptionally()).map(write -> write.getNow(-1L)).toList();
-assertThat(stored).hasSizeBetween(100, 5_000).isSorted().isEqualTo(acknowledged); }
+        List<Long> acknowledged = writes.stream()
+                .filter(write -> !write.isCompletedExceptionally())
+                .map(write -> write.getNow(-1L))
+                .toList();
+        assertThat(stored).hasSizeBetween(100, 5_000).isSorted().isEqualTo(acknowledged);
+    }
 
-@Test
+    @Test
     void onePauseOfTheStoreShedsNothing() {
         world.store.setCapacity(100_000);
         offer(Work.READS_AND_UPDATES, 1_000, 1);

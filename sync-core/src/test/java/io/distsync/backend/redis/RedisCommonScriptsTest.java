@@ -420,6 +420,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
         for (int i = 0; i < fields.size(); i += 2) {
             sorted.put(String.valueOf(fields.get(i)), String.valueOf(fields.get(i + 1)));
         }
+        sorted.remove("surplus"); // The general script measures the log of a topic with leases more often.
         return sorted.toString();
     }
 }
