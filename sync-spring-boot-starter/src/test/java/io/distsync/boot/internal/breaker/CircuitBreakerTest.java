@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.DistributedSync;
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.LibraryThreads;
 import io.distsync.boot.autoconfigure.SilentBackend;
@@ -24,14 +30,21 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.SlowTest;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -120,6 +133,30 @@ class CircuitBreakerTest {
             store.refuse(null);
             assertThat(waiting).succeedsWithin(BOUND);
         });
+    }
+
+    @Test
+    @SlowTest
+    @DisplayName("S42: the circuit breaker does not take an overload for an outage")
+    void shedCallsLeaveTheCircuitClosed() {
+        CircuitBreakerRegistry registry = CircuitBreakerRegistry.ofDefaults();
+        bare.withBean(SyncBackend.class, () -> new SilentBackend(new SlowReads(store)))
+                .withBean(CircuitBreakerRegistry.class, () -> registry)
+                .withPropertyValues("sync.timeout=3s", "sync.circuit-breaker.open-after=1ms")
+                .run(context -> {
+                    List<Object> transitions = new CopyOnWriteArrayList<>();
+                    registry.find("sync").orElseThrow().getEventPublisher().onStateTransition(transitions::add);
+                    SyncMap<String> map = context.getBean(SyncService.class).map(Topic.of("names", String.class));
+
+                    var outcomes = IntStream.range(0, 3_000)
+                            .mapToObj(i -> map.getAsync("key" + i).handle((entry, failure) -> String.valueOf(failure)))
+                            .toList();
+
+                    assertThat(outcomes.stream().map(CompletableFuture::join).filter(text -> text.contains("overload")))
+                            .hasSizeGreaterThan(1_000);
+                    assertThat(transitions).isEmpty();
+                    assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+                });
     }
 
     @Test
@@ -238,5 +275,25 @@ class CircuitBreakerTest {
 
     private static String circuit(ApplicationContext context) {
         return details(context).getOrDefault("circuitBreaker", "");
+    }
+
+    /** Answers 200 reads a second, and times out as a driver does. */
+    private static final class SlowReads extends ForwardingSyncBackend {
+
+        private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+        SlowReads(SyncBackend store) {
+            super(store);
+        }
+
+        @Override
+        public synchronized CompletionStage<Page> read(String topic, Selection selection) {
+            last = last.thenRunAsync(
+                    () -> {}, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run));
+            return last.thenCompose(turn -> super.read(topic, selection))
+                    .orTimeout(2, TimeUnit.SECONDS)
+                    .exceptionallyCompose(
+                            late -> CompletableFuture.failedFuture(new BackendUnavailableException("timed out")));
+        }
     }
 }
