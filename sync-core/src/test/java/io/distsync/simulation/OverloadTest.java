@@ -60,6 +60,8 @@ class OverloadTest {
     private final Map<String, SyncMap<Long>> states = new HashMap<>();
 
     private final Map<SimulatedNode, SyncLocks> locksByNode = new HashMap<>();
+    private LockOptions lockOptions = LockOptions.defaults();
+    private int lostLocks;
     private int succeeded;
     private int written;
     private int unknown;
@@ -194,16 +196,20 @@ class OverloadTest {
         assertThat(succeeded).isEqualTo(10_001);
     }
 
-    @Test
-    @DisplayName("S42: a flood of acquisitions leaves room for the work of the holders")
-    void holdersOfLocksMakeProgress() {
+    @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
+    @CsvSource({"2, 15", "10, 15", "2, 3", "10, 3"})
+    @DisplayName(
+            "S42: a flood of acquisitions leaves room for the work of the holders, and does not shorten their leases")
+    void holdersOfLocksMakeProgress(int factor, int leaseSeconds) {
+        lockOptions = lockOptions.withLease(Duration.ofSeconds(leaseSeconds));
         double capacity = measureCapacity(Work.UPDATES_UNDER_LOCKS);
 
-        offer(Work.UPDATES_UNDER_LOCKS, 10 * capacity, PEAK_SECONDS);
+        offer(Work.UPDATES_UNDER_LOCKS, factor * capacity, PEAK_SECONDS);
 
         assertThat(succeeded / capacity / PEAK_SECONDS)
                 .as("share of the capacity")
-                .isGreaterThan(0.4);
+                .isGreaterThan(0.8);
+        assertThat(lostLocks).isZero();
     }
 
     @Test
@@ -346,12 +352,13 @@ class OverloadTest {
 
     private CompletableFuture<?> updateUnderLock(SimulatedNode node, String key) {
         return locksByNode
-                .computeIfAbsent(node, absent -> LockWorkload.locksOf(world, node, LockOptions.defaults()))
+                .computeIfAbsent(node, absent -> LockWorkload.locksOf(world, node, lockOptions))
                 .tryLockAsync("order" + world.random.nextLong(), Duration.ofSeconds(10))
                 .thenApply(Optional::orElseThrow)
                 .thenCompose(grant -> map(node, "map")
                         .updateAsync(key, count -> count + 1)
                         .whenComplete((result, failure) -> {
+                            lostLocks += grant.isValid() ? 0 : 1;
                             var unused = grant.releaseAsync();
                         }));
     }

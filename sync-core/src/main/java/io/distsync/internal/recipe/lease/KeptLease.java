@@ -108,9 +108,9 @@ final class KeptLease {
         due = schedule.retryAt(confirmedNanos, sentNanos);
     }
 
-    /** Returns whether an earlier renewal failed or is still in flight. */
-    boolean isRetrying() {
-        return attempts > 1;
+    /** Returns whether two earlier renewals have failed or are still in flight. */
+    boolean isOverdue() {
+        return attempts > 2;
     }
 
     /** Extends the validity after a successful renewal that was sent at the given time. */

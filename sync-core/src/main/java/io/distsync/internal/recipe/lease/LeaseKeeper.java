@@ -204,12 +204,15 @@ public final class LeaseKeeper implements AutoCloseable {
         lost.forEach(LeaseKeeper::notifyLoss);
     }
 
-    /** Groups leases into calls. Retries get one call for each topic, so a failing topic cannot delay other topics. */
+    /**
+     * Groups leases into calls. Overdue leases get one call for each topic, so that a hanging topic cannot take the others along. The first
+     * retry still shares a call, because a request for each lock would flood a store that is merely slow.
+     */
     private static List<List<KeptLease>> groupIntoCalls(List<KeptLease> due) {
         List<List<KeptLease>> calls = new ArrayList<>();
         List<KeptLease> sharedCall = new ArrayList<>();
         for (List<KeptLease> ofTopic : byTopic(due)) {
-            if (ofTopic.stream().anyMatch(KeptLease::isRetrying)) {
+            if (ofTopic.stream().anyMatch(KeptLease::isOverdue)) {
                 calls.add(ofTopic);
                 continue;
             }

@@ -28,6 +28,9 @@ final class LongHolds {
 
     private static final Duration LONG = Duration.ofMillis(500);
 
+    /** During an overload, every holder has waited and holds long. Their records would take a fifth of the store. */
+    private static final Duration LONG_IN_OVERLOAD = Duration.ofSeconds(5);
+
     private final RecipeRuntime runtime;
     private final Set<LockRequest> requests;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
@@ -67,11 +70,16 @@ final class LongHolds {
             if (hold == null || hold.ended().isDone()) {
                 continue;
             }
-            if (hold.age().compareTo(LONG) < 0) {
-                scheduleInspection();
-            } else {
+            boolean isLong = hold.age().compareTo(LONG) >= 0;
+            if (isLong) {
                 subscribe();
+            }
+            if (isLong
+                    && (hold.age().compareTo(LONG_IN_OVERLOAD) >= 0
+                            || !request.queue().map().isOverloaded())) {
                 request.onLongHold();
+            } else {
+                scheduleInspection();
             }
         }
         unsubscribeIfIdle(); // The last request may have finished without seeing the subscription.

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,14 +102,16 @@ final class QueueCommitBatcher {
             return;
         }
         inFlight = true;
-        long sentNanos = queue.now();
-        var unused = commit(batch)
-                .whenComplete((outcome, failure) -> mailbox.post(() -> onReply(batch, sentNanos, outcome, failure)));
+        // An overloaded node can hold a join back for longer than its lease.
+        AtomicLong sentNanos = new AtomicLong();
+        var unused = commit(batch, () -> sentNanos.set(queue.now()))
+                .whenComplete(
+                        (outcome, failure) -> mailbox.post(() -> onReply(batch, sentNanos.get(), outcome, failure)));
     }
 
-    private CompletableFuture<CommitOutcome<Contender>> commit(Batch batch) {
+    private CompletableFuture<CommitOutcome<Contender>> commit(Batch batch, Runnable beforeSend) {
         try {
-            return queue.map().commitOn(batch.caller(), batch::addTo);
+            return queue.map().commitOn(batch.caller(), batch::addTo, beforeSend);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

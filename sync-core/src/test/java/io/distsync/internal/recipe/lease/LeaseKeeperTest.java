@@ -187,6 +187,10 @@ class LeaseKeeperTest {
         assertThat(second.remaining()).isLessThan(TTL.minus(THIRD));
 
         time.advance(TTL.dividedBy(6));
+        assertThat(renewals.calls)
+                .as("one more call for both, in case the store is only slow")
+                .hasSize(2);
+        time.advance(TTL.dividedBy(6));
 
         eventually().until(() -> second.remaining().toSeconds() >= 28);
         time.advance(TTL.dividedBy(2));
