@@ -193,7 +193,15 @@ final class ClassLayout {
                         owner.getFactoryMethods().stream())
                 .flatMap(each -> each);
         return owner.annotations().allMatch(each -> each instanceof JsonIgnoreProperties || isHarmless(each))
-                && members.flatMap(Annotated::annotations).allMatch(ClassLayout::isHarmless);
+                && members.flatMap(ClassLayout::annotationsOf).allMatch(ClassLayout::isHarmless);
+    }
+
+    static Stream<Annotation> annotationsOf(Annotated element) {
+        try {
+            return element.annotations();
+        } catch (NullPointerException e) {
+            return Stream.empty(); // Jackson 3.0 throws for a member without annotations.
+        }
     }
 
     private static boolean isHarmless(Annotation annotation) {

@@ -62,6 +62,7 @@ final class JsonForm<T> {
         context.addHandler(properties.unknown());
         context.addValueInstantiators(properties.missing());
         context.addSerializerModifier(beans.serializers());
+        context.addSerializerModifier(new EnumKeys());
         context.addDeserializerModifier(beans.deserializers());
         context.addDeserializers(ExactNumbers.optionals());
         context.addDeserializerModifier(new ExactNumbers());

@@ -18,6 +18,7 @@ import tools.jackson.databind.cfg.DatatypeFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
@@ -54,6 +55,11 @@ enum MapperSettings {
             DeserializationFeature.USE_BIG_INTEGER_FOR_INTS,
             DeserializationFeature.USE_LONG_FOR_INTS,
             DeserializationFeature.USE_JAVA_ARRAY_FOR_JSON_ARRAY);
+
+    /** Found by name, because Jackson 3.0 lacks these features. */
+    private static final DateTimeFeature[] TRUNCATIONS = Stream.of(DateTimeFeature.values())
+            .filter(feature -> feature.name().startsWith("TRUNCATE_TO_MSECS_"))
+            .toArray(DateTimeFeature[]::new);
 
     /** Returns whether these settings of the mapper can produce JSON that the preceding constant does not read. */
     boolean haveEffect(JsonMapper mapper) {
@@ -123,7 +129,8 @@ enum MapperSettings {
     }
 
     private static JsonMapper.Builder withoutLoss(JsonMapper.Builder builder) {
-        return builder.deactivateDefaultTyping()
+        return withoutViews(builder)
+                .deactivateDefaultTyping()
                 // A type can gain and lose properties. Jackson 3 would reject a record that has gained an int.
                 .disable(
                         DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
@@ -143,13 +150,11 @@ enum MapperSettings {
                 .changeDefaultNullHandling(ignored -> JsonSetter.Value.empty())
                 .defaultMergeable(null)
                 // Every property is written, and with all of its digits.
-                .defaultSerializationView(null)
-                .defaultDeserializationView(null)
                 .enable(SerializationFeature.WRITE_EMPTY_JSON_ARRAYS, SerializationFeature.FAIL_ON_SELF_REFERENCES)
                 .disable(SerializationFeature.WRITE_SELF_REFERENCES_AS_NULL)
                 .enable(JsonNodeFeature.READ_NULL_PROPERTIES, JsonNodeFeature.WRITE_NULL_PROPERTIES)
                 .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                .disable(DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ, DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE)
+                .disable(TRUNCATIONS)
                 // Dates keep the zone and the offset that they were written with.
                 .disable(
                         DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
@@ -157,6 +162,23 @@ enum MapperSettings {
                         DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
                         DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
                 .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID);
+    }
+
+    /** A native image needs no metadata for these lookups, because their arguments are constants. */
+    private static JsonMapper.Builder withoutViews(JsonMapper.Builder builder) {
+        try {
+            MapperBuilder.class
+                    .getMethod("defaultSerializationView", Class.class)
+                    .invoke(builder, (Object) null);
+            MapperBuilder.class
+                    .getMethod("defaultDeserializationView", Class.class)
+                    .invoke(builder, (Object) null);
+            return builder;
+        } catch (NoSuchMethodException e) {
+            return builder; // Jackson 3.0 has no default views.
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot remove the default views of the mapper", e);
+        }
     }
 
     /** Makes the mapper write null, empty and default values, whatever the annotations say. */
