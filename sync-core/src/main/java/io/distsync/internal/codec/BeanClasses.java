@@ -19,6 +19,8 @@ import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jackson.JsonValueSerializer;
+import tools.jackson.databind.ser.jdk.EnumSerializer;
 
 /** Records which classes a mapper treats as beans, and which of their properties it writes and reads. */
 final class BeanClasses {
@@ -64,7 +66,11 @@ final class BeanClasses {
         @Override
         public ValueSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription.Supplier description, ValueSerializer<?> serializer) {
-            if (!(serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer)) {
+            boolean isBean = serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer;
+            if (isBean || serializer instanceof EnumSerializer || serializer instanceof JsonValueSerializer) {
+                Jackson2Annotations.report(description.getClassInfo());
+            }
+            if (!isBean) {
                 return serializer;
             }
             Class<?> type = description.getBeanClass();
@@ -87,6 +93,7 @@ final class BeanClasses {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription.Supplier description, BeanDeserializerBuilder builder) {
+            Jackson2Annotations.report(description.getClassInfo());
             AnnotatedMethod build = builder.getBuildMethod();
             Class<?> product = build == null ? description.getBeanClass() : build.getRawReturnType();
             products.put(description.getBeanClass(), product);
