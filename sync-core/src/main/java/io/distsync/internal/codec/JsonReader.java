@@ -199,7 +199,8 @@ final class JsonReader<T> {
         return "; Jackson cannot create a " + type.getName()
                 + (Modifier.isAbstract(type.getModifiers())
                         ? ": name its subtypes with @JsonTypeInfo and @JsonSubTypes"
-                        : ": make it a record, or add a no-argument constructor or a @JsonCreator. With Lombok, use @Jacksonized and @Builder. "
+                        : ": make it a record, or add a no-argument constructor or a @JsonCreator. With Lombok, use @Jacksonized and @Builder"
+                                + " of Lombok 1.18.44 or later, and add 'lombok.jacksonized.jacksonVersion += 3' to lombok.config. "
                                 + "With Kotlin, add tools.jackson.module:jackson-module-kotlin to the mapper");
     }
 

@@ -282,6 +282,9 @@ class ValueComparison {
         if (written != null && read != null && written.getClass() == read.getClass()) {
             return new Difference("", "(" + written.getClass().getTypeName() + ") is read back as another value");
         }
+        if (HibernateValues.isProxy(written)) {
+            return new Difference("", "is read back as " + typeOf(read) + HibernateValues.REMEDY);
+        }
         boolean losesSubclass = read != null
                 && !Classes.isJdk(read.getClass())
                 && read.getClass().isInstance(written);

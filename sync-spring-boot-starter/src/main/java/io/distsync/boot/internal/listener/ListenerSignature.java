@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.Nullness;
 import org.springframework.core.ResolvableType;
@@ -64,6 +65,12 @@ public record ListenerSignature(
      * @throws InvalidSyncListenerException if the method cannot be a listener
      */
     public static ListenerSignature of(Method method, Class<?> beanType) {
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            throw new InvalidSyncListenerException(
+                    describe(method, beanType),
+                    "is a suspending function.",
+                    "Remove the modifier suspend, and wrap the body in runBlocking<Unit> { ... }. A listener may block.");
+        }
         Class<?>[] types = method.getParameterTypes();
         Class<?> result = method.getReturnType();
         if (result != void.class && !CompletionStage.class.isAssignableFrom(result)) {
