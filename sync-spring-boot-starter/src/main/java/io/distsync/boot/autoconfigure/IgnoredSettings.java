@@ -62,7 +62,7 @@ final class IgnoredSettings {
     /** The settings that the starter reads from the environment, without a properties bean. */
     private static final String UNBOUND = "lock.shedlock.enabled lock.integration.enabled registry.discovery.enabled"
             + " registry.loadbalancer.enabled registry.register registry.id restore.application"
-            + " restore.directory restore.replace-bookkeeping";
+            + " restore.directory restore.replace-bookkeeping redis.connection-factory";
 
     private static final String BACKEND = "prefix max-payload-size lease";
     private static final String SERVICE =

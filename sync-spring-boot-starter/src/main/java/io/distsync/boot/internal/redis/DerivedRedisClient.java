@@ -89,9 +89,11 @@ public final class DerivedRedisClient implements AutoCloseable {
                 RedisURI.create(url), settings, settings.getClientOptions().orElseGet(ClientOptions::create));
     }
 
-    /** Creates a client for the connection factory with the given bean name. */
-    static DerivedRedisClient ofBean(BeanFactory beans, String name) {
-        return of(beans.getBean(name, LettuceConnectionFactory.class));
+    /** Creates a client for the connection factory whose bean name is the value of a property. */
+    static DerivedRedisClient ofBean(String property, String name, BeanFactory beans) {
+        LettuceConnectionFactory factory = FactoryChoice.find(property, name, beans);
+        FactoryChoice.checkAddress(property, factory);
+        return of(factory);
     }
 
     private static DerivedRedisClient ofServer(
@@ -160,6 +162,14 @@ public final class DerivedRedisClient implements AutoCloseable {
 
     private static String hostAndPort(RedisURI uri) {
         return uri.getHost() + ":" + uri.getPort();
+    }
+
+    /** Returns the reply of {@link #uri()} to {@code INFO}. Blocks, and uses a connection of its own. */
+    String info() {
+        try (RedisClient probe = RedisClient.create(resources(), uri)) {
+            probe.setOptions(RedisSyncBackend.safe(options()));
+            return probe.connect().sync().info();
+        }
     }
 
     ClientOptions options() {

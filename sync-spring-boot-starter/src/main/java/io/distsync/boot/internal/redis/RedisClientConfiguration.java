@@ -12,6 +12,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisProperties;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConfiguration;
@@ -39,13 +40,18 @@ public class RedisClientConfiguration {
             ObjectProvider<SslBundles> sslBundles,
             Environment environment,
             ConfigurableListableBeanFactory beans) {
-        LettuceConnectionFactory factory = factories.getIfUnique();
+        String chosen = FactoryChoice.nameIn(environment);
+        LettuceConnectionFactory factory =
+                chosen.isEmpty() ? factories.getIfUnique() : FactoryChoice.find(FactoryChoice.PROPERTY, chosen, beans);
         if (factory == null) {
             factory = fromProperties(properties.mode(), details, environment, beans);
         }
-        if (isUnset(factory) && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
+        if (chosen.isEmpty()
+                && isUnset(factory)
+                && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
             throw RedisConnectionFailures.masterReplica(properties.mode());
         }
+        FactoryChoice.checkAddress(FactoryChoice.PROPERTY, factory);
         String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
         SslBundles bundles = sslBundles.getIfUnique();
         if (bundles == null || !bundles.getBundleNames().contains(bundle)) {
@@ -54,6 +60,12 @@ public class RedisClientConfiguration {
         return DerivedRedisClient.of(
                         factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options))
                 .with(proxy);
+    }
+
+    @Bean
+    PrimaryFactoryCheck syncPrimaryFactoryCheck(
+            ApplicationContext context, DerivedRedisClient client, SyncRedisProxyProperties proxy) {
+        return new PrimaryFactoryCheck(context, client, proxy);
     }
 
     /** Returns whether the connection follows from the properties alone, without any bean of the application. */
@@ -92,14 +104,24 @@ public class RedisClientConfiguration {
         }
         // Without an address, the details mean localhost, whereas a factory from code or from a file may lead
         // elsewhere.
-        if (!isAutoConfigured(beans)
-                && isAutoConfigured(beans, DataRedisConnectionDetails.class)
-                && !hasAddress(environment, known)) {
+        boolean lacksAddress =
+                isAutoConfigured(beans, DataRedisConnectionDetails.class) && !hasAddress(environment, known);
+        if (lacksAddress && !isAutoConfigured(beans)) {
             throw RedisConnectionFailures.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
         }
-        return new LettuceSettings(
+        LettuceConnectionFactory factory = new LettuceSettings(
                         known, beans.getBeanProvider(DataRedisProperties.class).getIfUnique(DataRedisProperties::new))
                 .toFactory();
+        if (lacksAddress && inheritsOwnFactory(beans) && factory.getHostName().equals(UNSET.getHostName())) {
+            FactoryChoice.reportDefaultAddress(
+                    FactoryChoice.PROPERTY, factory, "the connection factory of a parent context");
+        }
+        return factory;
+    }
+
+    private static boolean inheritsOwnFactory(ConfigurableListableBeanFactory beans) {
+        return beans.getParentBeanFactory() instanceof ConfigurableListableBeanFactory parent
+                && (!isAutoConfigured(parent, RedisConnectionFactory.class) || inheritsOwnFactory(parent));
     }
 
     private static boolean hasAddress(Environment environment, DataRedisConnectionDetails details) {

@@ -43,7 +43,7 @@ final class RedisConnectionFailures {
         return failure(
                 mode,
                 "there are several beans of type LettuceConnectionFactory: " + String.join(", ", names) + ".",
-                "Mark the bean that distsync should use as @Primary; or ");
+                "Mark the bean that distsync should use as @Primary, or name it in sync.redis.connection-factory; or ");
     }
 
     private static String customBackendAction(SyncMode mode) {

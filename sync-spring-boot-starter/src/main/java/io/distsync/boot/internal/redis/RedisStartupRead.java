@@ -42,10 +42,11 @@ final class RedisStartupRead {
         }
     }
 
-    /** Returns a copy in which Spring Boot does not start the application's own client, such as Jedis. */
+    /** Returns a copy that needs neither the application's own client, such as Jedis, nor one of its beans. */
     private static ConfigurableEnvironment withLettuce(ConfigurableEnvironment environment) {
         MutablePropertySources sources = new MutablePropertySources(environment.getPropertySources());
-        sources.addFirst(new MapPropertySource("lettuce", Map.of("spring.data.redis.client-type", "lettuce")));
+        sources.addFirst(new MapPropertySource(
+                "lettuce", Map.of("spring.data.redis.client-type", "lettuce", FactoryChoice.PROPERTY, "")));
         ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
         copy.setConversionService(environment.getConversionService());
         return copy;

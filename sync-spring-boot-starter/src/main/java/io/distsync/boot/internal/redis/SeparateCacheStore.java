@@ -8,8 +8,6 @@ import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
-import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -59,11 +57,7 @@ public final class SeparateCacheStore implements AutoCloseable {
 
     private static DerivedRedisClient ofFactory(String name, ConfigurableBeanFactory beans) {
         requireLibraries(FACTORY_PROPERTY, name, beans);
-        try {
-            return DerivedRedisClient.ofBean(beans, name);
-        } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
-            throw new InvalidSyncPropertyException(FACTORY_PROPERTY, name, "must name a LettuceConnectionFactory bean");
-        }
+        return DerivedRedisClient.ofBean(FACTORY_PROPERTY, name, beans);
     }
 
     private static DerivedRedisClient ofUrl(String url, ConfigurableBeanFactory beans) {

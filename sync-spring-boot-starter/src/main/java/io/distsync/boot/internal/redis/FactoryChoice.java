@@ -1,0 +1,63 @@
+package io.distsync.boot.internal.redis;
+
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.internal.log.LogEvent;
+import java.lang.reflect.InaccessibleObjectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.core.env.Environment;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/** Finds the connection factory that a property names, and asks for a choice if a factory reveals no address. */
+final class FactoryChoice {
+
+    static final String PROPERTY = "sync.redis.connection-factory";
+
+    private static final Logger log = LoggerFactory.getLogger(FactoryChoice.class);
+
+    private FactoryChoice() {}
+
+    /** Returns the bean name of the store's factory, which is empty if the user has not chosen. */
+    static String nameIn(Environment environment) {
+        return environment.getProperty(PROPERTY, "").strip();
+    }
+
+    static LettuceConnectionFactory find(String property, String name, BeanFactory beans) {
+        try {
+            return beans.getBean(name, LettuceConnectionFactory.class);
+        } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
+            throw new InvalidSyncPropertyException(property, name, "must name a LettuceConnectionFactory bean");
+        }
+    }
+
+    /** No getter tells a factory with a static master from one for localhost. */
+    static void checkAddress(String property, LettuceConnectionFactory factory) {
+        try {
+            if (new DirectFieldAccessor(factory).getPropertyValue("configuration")
+                    instanceof RedisConfiguration.StaticMasterReplicaConfiguration) {
+                reportDefaultAddress(property, factory, "a static master/replica configuration");
+            }
+        } catch (BeansException | InaccessibleObjectException e) {
+            log.debug("Cannot inspect the connection factory", e);
+        }
+    }
+
+    static void reportDefaultAddress(String property, LettuceConnectionFactory used, String source) {
+        LogEvent.REDIS_DEFAULT_ADDRESS
+                .on(log)
+                .log(
+                        "distsync uses Redis at the default address {}:{}, because it cannot take an address from {}. Set {}"
+                                + " to the name of a LettuceConnectionFactory bean for one server, sentinels or a cluster."
+                                + " Stored data does not move to another server",
+                        used.getHostName(),
+                        used.getPort(),
+                        source,
+                        property);
+    }
+}
