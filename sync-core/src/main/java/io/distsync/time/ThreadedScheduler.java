@@ -1,6 +1,7 @@
 package io.distsync.time;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -20,11 +21,7 @@ final class ThreadedScheduler implements Scheduler {
     private final AtomicBoolean placeholderPending = new AtomicBoolean();
 
     ThreadedScheduler(String threadName) {
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(1, new DaemonThreads().named(threadName));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         executor.setRejectedExecutionHandler(

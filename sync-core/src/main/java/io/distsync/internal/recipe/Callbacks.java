@@ -1,6 +1,7 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.thread.DaemonThreads;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +40,7 @@ public final class Callbacks implements Executor, AutoCloseable {
 
     private final ExecutorService pool;
     private final Scheduler scheduler;
+    private final ThreadFactory lateThreads = new DaemonThreads().named("distsync-late-callback");
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean spareRequested = new AtomicBoolean();
 
@@ -53,7 +56,7 @@ public final class Callbacks implements Executor, AutoCloseable {
 
     /** Returns a pool without a limit. Its daemon threads end after one idle minute. */
     public static ExecutorService growingPool(String threadName) {
-        return Executors.newCachedThreadPool(task -> daemon(task, threadName));
+        return Executors.newCachedThreadPool(new DaemonThreads().named(threadName));
     }
 
     /** Returns a pool with a limit, for tasks that call no application code. Its threads also end when idle. */
@@ -64,7 +67,7 @@ public final class Callbacks implements Executor, AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                task -> daemon(task, threadName));
+                new DaemonThreads().named(threadName));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -87,7 +90,7 @@ public final class Callbacks implements Executor, AutoCloseable {
             pool.execute(guarded);
         } catch (RejectedExecutionException e) {
             log.trace("The callback pool is closed; running the callback on a temporary thread", e);
-            daemon(guarded, "distsync-late-callback").start();
+            lateThreads.newThread(guarded).start();
         }
     }
 
@@ -121,12 +124,6 @@ public final class Callbacks implements Executor, AutoCloseable {
         } catch (RuntimeException e) {
             logFailure(e);
         }
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Logs an exception that no caller can receive. Also serves as the error handler of a recipe's mailbox. */

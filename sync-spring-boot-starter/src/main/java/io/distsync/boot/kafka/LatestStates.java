@@ -68,6 +68,7 @@ public final class LatestStates<V> {
     private final SyncMap<V> map;
     private final BiConsumer<String, Versioned<V>> handler;
     private final Executor later;
+    private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
     private final AdapterStatus status;
 
     /** The context of the map's service, or {@code null} if the application has implemented the map. */
@@ -224,6 +225,8 @@ public final class LatestStates<V> {
     }
 
     private void check() {
+        ClassLoader shared = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(classLoader);
         try {
             boolean more = true;
             while (more) {
@@ -234,6 +237,8 @@ public final class LatestStates<V> {
             return;
         } catch (RuntimeException | Error e) {
             log.debug("Failed to check the states of topic '{}'", map.topic().name(), e);
+        } finally {
+            Thread.currentThread().setContextClassLoader(shared);
         }
         checkLater();
     }

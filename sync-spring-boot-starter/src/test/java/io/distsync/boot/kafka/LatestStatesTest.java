@@ -1,5 +1,6 @@
 package io.distsync.boot.kafka;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,6 +50,34 @@ class LatestStatesTest {
     void close() {
         service.close();
         backend.close();
+    }
+
+    @Test
+    void retryInTheBackgroundHasTheClassLoaderOfTheApplication() {
+        ClassLoader application = new ClassLoader() {};
+        List<ClassLoader> seen = new ArrayList<>();
+        ClassLoader own = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(application);
+        LatestStates<Integer> adapter = LatestStates.of(
+                map,
+                (key, state) -> {
+                    seen.add(Thread.currentThread().getContextClassLoader());
+                    throw new IllegalStateException("failed");
+                },
+                checks::add);
+        Thread.currentThread().setContextClassLoader(own);
+        assertThatThrownBy(() -> adapter.accept(put("a", 1))).hasMessage("failed");
+
+        try {
+            eventually().pollInSameThread().until(() -> {
+                checks.remove().run();
+                return seen.size() > 1;
+            });
+        } finally {
+            Reference.reachabilityFence(adapter);
+        }
+
+        assertThat(seen).containsExactly(own, application);
     }
 
     @Test
