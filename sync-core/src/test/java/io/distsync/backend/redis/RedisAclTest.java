@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisAclTest extends DurableRedisTestCase {
 
     @ParameterizedTest
-    @ValueSource(strings = {"xadd", "hset", "hsetnx", "unlink", "rename", "zadd", "set", "xtrim", "publish", "pubsub"})
+    @ValueSource(strings = {"xadd", "hset", "unlink", "rename", "zadd", "set", "xtrim", "publish", "pubsub"})
     void userWithoutAPermissionIsRejected(String command) {
         assertThatThrownBy(() -> commitAs("~*", "&*", "+@all", "-" + command))
                 .isInstanceOf(RejectedException.class)

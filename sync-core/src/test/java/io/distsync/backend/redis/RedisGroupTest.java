@@ -214,8 +214,7 @@ class RedisGroupTest extends RedisTestCase {
     @Test
     void groupNeedsOnlyCommandsThatTheHandshakeChecks() {
         List<Commit> commits = prepare(3, 1);
-        server.call(
-                "ACL SETUSER default -@all +acl +evalsha +exists +time +hmget +hset +hsetnx +xadd +publish".split(" "));
+        server.call("ACL SETUSER default -@all +acl +evalsha +exists +time +hmget +hset +xadd +publish".split(" "));
 
         commitTogether(commits).forEach(RedisGroupTest::assertCommitted);
 

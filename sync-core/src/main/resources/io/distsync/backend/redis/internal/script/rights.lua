@@ -10,7 +10,7 @@
 -- Reply    the missing permissions, separated by commas
 --
 -- Redis 7.0 and later can check a permission. On older servers the script tries each command on an unused key, with
--- arguments that have no effect. HSETNX has no such arguments, so the next command undoes it.
+-- arguments that have no effect.
 
 local aclCheck = redis.acl_check_cmd
 local suffix = aclCheck and '' or ':rights'
@@ -41,8 +41,7 @@ need('kv:{a}', {'HMGET', 'f'}, {'HGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'HDEL'
   {'TYPE'})
 need('stream:{a}', {'XLEN'}, {'XADD', 'none', 'f', 'v'}, {'XRANGE', '-', '+'}, {'XREVRANGE', '+', '-'}, {'XTRIM', 'MINID', 'none'},
   {'UNLINK'})
-need('req:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'HSETNX', 'f', 'v'}, {'HDEL', 'f'},
-  {'RENAME', ARGV[1] .. 'old:{a}' .. suffix})
+need('req:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'HDEL', 'f'}, {'RENAME', ARGV[1] .. 'old:{a}' .. suffix})
 need('old:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'UNLINK'})
 need('floor', {'GET'}, {'SET', 'v', 'none'}, {'STRLEN'})
 local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring', 'keys:surplus'}
