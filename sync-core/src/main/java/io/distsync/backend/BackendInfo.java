@@ -66,6 +66,15 @@ public record BackendInfo(
     public static final String MAY_RESPOND = "mayRespond";
 
     /**
+     * The key of the {@linkplain #details detail} by which a backend declares that its store refuses this node until an operator
+     * acts, as for a wrong password. Unlike an outage, a refusal keeps a node unready while its views cannot load. The value is
+     * {@code true}.
+     *
+     * @since 0.5.0
+     */
+    public static final String REFUSED = "refused";
+
+    /**
      * The key of the {@linkplain #details detail} by which a backend declares that no other process can use its store. A cron
      * job then needs no explicit time zone. The value is {@code true}.
      *

@@ -1,9 +1,11 @@
 package io.distsync.backend.redis;
 
 import static io.distsync.backend.Answers.answer;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
@@ -12,9 +14,12 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.error.RejectedException;
+import io.distsync.testsupport.redis.RedisCluster;
+import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -118,6 +123,22 @@ class RedisAclTest extends DurableRedisTestCase {
                 "-info");
 
         assertThat(details.get("problem")).contains("refuses this client", "NOPERM");
+    }
+
+    @Test
+    void clusterRefusesAnUnknownUser() {
+        try (RedisCluster cluster = RedisCluster.start(1, RedisServer.Durability.NONE)) {
+            RedisURI uri = RedisURI.Builder.redis(
+                            "127.0.0.1", cluster.masters().get(0).port())
+                    .withAuthentication("shop", "wrong")
+                    .build();
+            try (RedisClusterClient client = RedisClusterClient.create(uri);
+                    SyncBackend other = RedisSyncBackend.builder(client, uri).build()) {
+                eventually()
+                        .untilAsserted(
+                                () -> assertThat(other.info().details()).containsEntry(BackendInfo.REFUSED, "true"));
+            }
+        }
     }
 
     private static CommitResult commitAs(String... permissions) {

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Lease;
@@ -286,6 +287,7 @@ class RedisSentinelFaultsTest {
                     .withThrowableThat()
                     .withCauseInstanceOf(RejectedException.class)
                     .withMessageContaining("WRONGPASS");
+            assertThat(backend.info().details()).containsEntry(BackendInfo.REFUSED, "true");
 
             leader.call("ACL", "SETUSER", "node", ">secret");
 
@@ -303,6 +305,7 @@ class RedisSentinelFaultsTest {
                     .withThrowableThat()
                     .withCauseInstanceOf(BackendUnavailableException.class)
                     .withMessageContainingAll("sentinel master other", "No such master");
+            assertThat(backend.info().details()).doesNotContainKey(BackendInfo.REFUSED);
         }
     }
 

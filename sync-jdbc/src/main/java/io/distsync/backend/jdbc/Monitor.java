@@ -1,6 +1,8 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -317,6 +319,7 @@ final class Monitor {
         turns.setListening(false);
         Map<String, String> facts = new HashMap<>(details);
         facts.put("problem", reason);
+        facts.compute(BackendInfo.REFUSED, (key, earlier) -> isRefusal(failure) ? "true" : null);
         details = Map.copyOf(facts);
         if (unreachableSince == null) {
             unreachableSince = Instant.now();
@@ -324,6 +327,10 @@ final class Monitor {
             feeds.setState(Feeds.State.DISCONNECTED);
             JdbcLogEvent.UNREACHABLE.on(log).log("The database is unreachable: {}", reason);
         }
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        return failure instanceof RejectedException || failure instanceof JdbcSetupException;
     }
 
     /** Returns a random time, so that the nodes do not reconnect together. It grows to one heartbeat. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.jdbc.JdbcSetupException.Problem;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.postgres.PostgresServer;
@@ -53,6 +54,26 @@ class PostgresSchemaTest {
     }
 
     @Test
+    void refusedLoginIsReportedUntilItSucceeds() {
+        String role = "user_of_" + database;
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setUrl(server.url(database));
+        source.setUser(role);
+        try (JdbcSyncBackend backend = JdbcSyncBackend.builder(source).build();
+                SyncService sync = SyncService.using(backend)) {
+            var unused = sync.sync(COUNT);
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(backend.info().details()).containsEntry(BackendInfo.REFUSED, "true"));
+
+            server.execute(database, "CREATE ROLE " + role + " LOGIN SUPERUSER");
+
+            eventually()
+                    .untilAsserted(() -> assertThat(backend.info().details()).doesNotContainKey(BackendInfo.REFUSED));
+        }
+    }
+
+    @Test
     @DisplayName("S18: a node refuses a layout that it does not know, and accepts a compatible one")
     void unknownLayoutIsRefusedAtTheStart() {
         increment(builder());
@@ -75,6 +96,7 @@ class PostgresSchemaTest {
             eventually()
                     .untilAsserted(() ->
                             assertThat(backend.info().details().get("problem")).contains("layout 5"));
+            assertThat(backend.info().details()).containsEntry(BackendInfo.REFUSED, "true");
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
             assertThat(server.query(database, "SELECT max(revision) FROM sync_topic"))

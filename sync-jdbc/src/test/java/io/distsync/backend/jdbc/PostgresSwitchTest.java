@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.DistributedSync;
 import io.distsync.FeedStatus;
 import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.net.FaultProxy;
@@ -75,6 +76,7 @@ class PostgresSwitchTest {
             eventually()
                     .untilAsserted(() ->
                             assertThat(node.info().details().get("problem")).contains("read-only"));
+            assertThat(node.info().details()).doesNotContainKey(BackendInfo.REFUSED);
             assertThat(node.info().unreachableSince()).isNotNull();
             assertThatThrownBy(() -> join(node.read(COUNT.name(), Selection.none())))
                     .hasCauseInstanceOf(NotAppliedException.class);

@@ -34,6 +34,9 @@ final class Discovery {
     private volatile @Nullable String problem;
     private long reports;
 
+    /** Whether the latest request for admission has failed for a reason that a retry does not remove. */
+    private boolean rejected;
+
     Discovery(Settings settings, Router router, Transport transport, Liveness liveness) {
         this.settings = settings;
         this.router = router;
@@ -70,6 +73,8 @@ final class Discovery {
         if (isSettled()) {
             survey = null;
             admission = completedFuture(new Reply.Done());
+            rejected = false;
+            liveness.setRefused(false);
             report(null);
             return Optional.empty();
         }
@@ -82,10 +87,14 @@ final class Discovery {
         Survey replies = survey.join();
         survey = null;
         if (own.cluster() == null) {
+            liveness.setRefused(replies.countRefusing(own) > 0);
             return bootstrap(replies);
         }
         List<String> foreign = replies.foreignTo(own);
+        rejected &= !liveness.isConnected();
         String refusal = liveness.isConnected() ? null : requestAdmission(own.self(), replies.peersOf(own));
+        liveness.setRefused(
+                rejected || replies.countRefusing(own) > settings.voters().size() / 2);
         report(foreign.isEmpty() ? refusal : "the configured members " + foreign + " belong to another cluster");
         return Optional.empty();
     }
@@ -133,6 +142,7 @@ final class Discovery {
             return problem;
         }
         Reply reply = admission.join();
+        rejected = reply instanceof Reply.Rejected;
         admission =
                 transport.call(peers.get(ThreadLocalRandom.current().nextInt(peers.size())), new Request.Join(self));
         boolean refused = reply instanceof Reply.Rejected || !(listed || reply instanceof Reply.Done);

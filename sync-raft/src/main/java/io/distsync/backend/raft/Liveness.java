@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Liveness {
 
-    /* Threads. Confined to the event loop, except for the accessors and expectStop(). */
+    /* Threads. Confined to the event loop, except for the accessors, setRefused() and expectStop(). */
 
     private static final Logger log = LoggerFactory.getLogger(Liveness.class);
 
@@ -31,6 +31,7 @@ final class Liveness {
     private volatile boolean connected;
     private volatile @Nullable Outage outage;
     private volatile boolean stopping;
+    private volatile boolean refused;
     private boolean probing;
     private long nextProbeNanos;
 
@@ -50,6 +51,15 @@ final class Liveness {
     @Nullable
     Outage outage() {
         return outage;
+    }
+
+    /** Returns whether the cluster does not admit this node until an operator acts. */
+    boolean isRefused() {
+        return refused && !connected;
+    }
+
+    void setRefused(boolean value) {
+        refused = value;
     }
 
     /** Completes when the member is up to date for the first time. */

@@ -17,6 +17,7 @@ import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,7 +185,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     @Override
     public BackendInfo info() {
         Liveness.Outage outage = liveness.outage();
-        Map<String, String> details = Map.of(
+        Map<String, String> details = new HashMap<>(Map.of(
                 "durability",
                 "fsync on a majority of the voters",
                 "member",
@@ -194,7 +195,10 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
                 BackendInfo.STARTS_STALE,
                 "true",
                 BackendInfo.QUOTA_BYTES,
-                String.valueOf(settings.quotaBytes()));
+                String.valueOf(settings.quotaBytes())));
+        if (liveness.isRefused()) {
+            details.put(BackendInfo.REFUSED, "true");
+        }
         return new BackendInfo(
                 "raft", true, settings.maxPayloadBytes(), outage == null ? null : outage.since(), details);
     }

@@ -48,6 +48,14 @@ record Survey(Map<String, Reply.Greeting> greetings, Map<String, String> failure
                 .toList();
     }
 
+    /** Returns the number of voters that belong to another cluster, or whose {@code PortGuard} does not know this node's host. */
+    long countRefusing(Identity own) {
+        return foreignTo(own).size()
+                + failures.values().stream()
+                        .filter(reason -> reason.contains("PERMISSION_DENIED"))
+                        .count();
+    }
+
     /** Returns how many of the other voters are up to date in the same cluster. */
     long countUpToDate(Identity own) {
         return greetings.values().stream()

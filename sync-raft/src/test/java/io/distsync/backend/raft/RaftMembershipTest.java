@@ -16,6 +16,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
@@ -107,6 +108,7 @@ class RaftMembershipTest {
             RaftSyncBackend b = cluster.start("b");
             RaftSyncBackend c = cluster.start(cluster.builder("c").requestTimeout(Duration.ofSeconds(3)));
             cluster.awaitProblem("b", "has not admitted");
+            assertThat(b.info().details()).doesNotContainKey(BackendInfo.REFUSED);
             assertThatThrownBy(() -> answer(c.read("topic", Selection.none())))
                     .isInstanceOf(BackendUnavailableException.class);
             assertThat(c.status().leader()).isNull();
@@ -212,6 +214,33 @@ class RaftMembershipTest {
             assertRejected(() -> a.removeMember("b"), "no majority");
             assertRejected(() -> a.removeMember("d"), "'d' is not among the members [a, b, c]");
             awaitMembers(a, "a", "b", "c");
+        }
+    }
+
+    @Test
+    void uninvitedVoterIsRefusedUntilItIsAdded() {
+        try (TestCluster cluster = new TestCluster("a").startAll()) {
+            String address = TestCluster.freeAddress();
+            RaftSyncBackend b =
+                    cluster.start(cluster.builder("b").members(Map.of("a", cluster.address("a"), "b", address)));
+            cluster.awaitProblem("b", "add it as a member");
+            assertThat(b.info().details()).containsEntry(BackendInfo.REFUSED, "true");
+
+            retrying(() -> cluster.member("a").addMember("b", address));
+
+            eventually().untilAsserted(() -> assertThat(b.info().details()).doesNotContainKey(BackendInfo.REFUSED));
+        }
+    }
+
+    @Test
+    void nodeWithAnotherClusterNameIsRefused() {
+        try (TestCluster cluster = new TestCluster("a").startAll()) {
+            RaftSyncBackend b =
+                    cluster.start(cluster.builder("b").cluster("other").listener(TestCluster.freeAddress()));
+
+            cluster.awaitProblem("b", "belongs to member");
+
+            assertThat(b.info().details()).containsEntry(BackendInfo.REFUSED, "true");
         }
     }
 

@@ -5,6 +5,7 @@ import static io.distsync.backend.raft.TestCluster.retrying;
 import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
@@ -83,6 +84,7 @@ class RaftTlsTest {
             cluster.stop("untrusted");
             cluster.start(cluster.builder("unknown").listener(unknownHost).tls(otherHost::keys, () -> trust));
             cluster.awaitProblem("unknown", "PERMISSION_DENIED");
+            assertThat(cluster.member("unknown").info().details()).containsEntry(BackendInfo.REFUSED, "true");
             assertThat(a.status().members()).hasSize(1);
 
             retrying(() -> a.addMember("unknown", unknownHost));

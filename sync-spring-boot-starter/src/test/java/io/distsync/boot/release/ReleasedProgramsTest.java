@@ -2,8 +2,10 @@ package io.distsync.boot.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.example.released.DrainingWorkers;
 import com.example.released.Program;
 import com.example.released.SlowListener;
+import com.example.released.SlowLoad;
 import com.example.released.StateMethods;
 import com.example.released.Transcript;
 import io.distsync.backend.faults.Release;
@@ -38,12 +40,31 @@ import org.springframework.util.ClassUtils;
 class ReleasedProgramsTest {
 
     /** The only differences that may exist. Each one replaces a wrong result of a release. */
-    private static final List<Correction> CORRECTIONS = List.of(new Correction(
-            SlowListener.class,
-            "0.3.0",
-            List.of("slow: 2 calls, 1 resets"),
-            List.of("slow: has 750", "slow: 1501 calls, 0 resets"),
-            "A listener of every change skipped to the present once it lagged by 1,024 changes."));
+    private static final List<Correction> CORRECTIONS = List.of(
+            new Correction(
+                    SlowListener.class,
+                    "0.3.0",
+                    List.of("slow: 2 calls, 1 resets"),
+                    List.of("slow: has 750", "slow: 1501 calls, 0 resets"),
+                    "A listener of every change skipped to the present once it lagged by 1,024 changes."),
+            new Correction(
+                    SlowLoad.class,
+                    "0.4.0",
+                    List.of("event: REFUSING_TRAFFIC"),
+                    List.of(),
+                    "A slow load published the event at which applications stop their work."),
+            new Correction(
+                    DrainingWorkers.class,
+                    "0.3.0",
+                    List.of("readiness: after the start ACCEPTING_TRAFFIC"),
+                    List.of("readiness: after the start REFUSING_TRAFFIC"),
+                    "A node was ready before its listeners had their contents."),
+            new Correction(
+                    DrainingWorkers.class,
+                    "0.3.0",
+                    List.of("event: ACCEPTING_TRAFFIC"),
+                    List.of("event: ACCEPTING_TRAFFIC", "event: ACCEPTING_TRAFFIC"),
+                    "No event announced that the listeners had their contents."));
 
     private static final String SOURCES = "sync-spring-boot-starter/src/test/java/com/example/released";
     private static final String WAITS = "sync-test-kit/src/main/java/io/distsync/testsupport/wait/Waits.java";
@@ -127,7 +148,9 @@ class ReleasedProgramsTest {
     }
 
     static Stream<Named<Class<?>>> namedPrograms() {
-        return programs().map(program -> Named.of(program.getSimpleName(), program));
+        return programs()
+                .filter(program -> program.getSimpleName().matches(System.getProperty("sync.test.programs", ".*")))
+                .map(program -> Named.of(program.getSimpleName(), program));
     }
 
     private static Stream<Class<?>> programs() {

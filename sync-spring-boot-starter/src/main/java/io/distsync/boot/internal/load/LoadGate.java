@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEvent;
@@ -19,7 +20,8 @@ import org.springframework.context.event.SmartApplicationListener;
  *
  * <p>The gate takes effect when the application first accepts traffic, and opens for good once no load is unfinished. An outage of
  * the store opens it only until the store returns. {@link GatedAvailability} derives the readiness state from the gate. The gate
- * also publishes its changes for the listeners of availability events, unless the application itself refuses traffic.
+ * publishes {@code ACCEPTING_TRAFFIC} when it opens, unless the application itself refuses traffic. It publishes {@code
+ * REFUSING_TRAFFIC} only for another availability bean, because applications stop their work at that event.
  */
 public final class LoadGate implements SmartApplicationListener, SmartLifecycle, AutoCloseable {
 
@@ -35,6 +37,7 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
     private final AtomicBoolean polling = new AtomicBoolean();
     private volatile @Nullable GatedAvailability availability;
     private volatile @Nullable AvailabilityChangeEvent<?> applicationState;
+    private volatile boolean publishesRefusal;
     private volatile boolean finished;
     private volatile boolean closed;
 
@@ -81,6 +84,8 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         } else if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
             loads.onRefreshed();
             availability = context.getBeanProvider(GatedAvailability.class).getIfUnique();
+            publishesRefusal = context.getBeanProvider(ApplicationAvailability.class).stream()
+                    .anyMatch(bean -> !(bean instanceof GatedAvailability));
             context.addApplicationListener(new LastListener());
         } else if (event instanceof ContextClosedEvent && context.equals(event.getSource())) {
             closed = true;
@@ -119,8 +124,10 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         AvailabilityChangeEvent<?> state = applicationState;
         if (!closed && acceptsTraffic(state) && shut != (contradicted == state)) {
             contradicted = shut ? state : null;
-            AvailabilityChangeEvent.publish(
-                    context, this, shut ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+            if (!shut || publishesRefusal) {
+                AvailabilityChangeEvent.publish(
+                        context, this, shut ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+            }
         }
     }
 
@@ -130,7 +137,7 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         for (Duration left = startWait; left.compareTo(Duration.ZERO) > 0; left = left.minus(PendingLoads.POLL)) {
             List<AwaitedLoad> awaited = loads.withoutOutage(loads.unfinished());
             loads.poll(awaited);
-            if (awaited.stream().allMatch(AwaitedLoad::isRefused)) {
+            if (loads.running(awaited).isEmpty()) {
                 return;
             }
             try {
@@ -189,8 +196,14 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
 
         @Override
         public void onApplicationEvent(ApplicationEvent event) {
-            if (acceptsTraffic(event) && polling.compareAndSet(false, true) && (isShut() || !finished)) {
-                timer.schedule(LoadGate.this::poll, Duration.ZERO);
+            if (acceptsTraffic(event) && polling.compareAndSet(false, true)) {
+                boolean shut = isShut();
+                if (shut && !publishesRefusal) {
+                    contradicted = applicationState; // The load may end before the first poll.
+                }
+                if (shut || !finished) {
+                    timer.schedule(LoadGate.this::poll, Duration.ZERO);
+                }
             }
         }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.InvalidBackupException;
@@ -280,6 +281,7 @@ class StartupRestoreTest {
             assertThatThrownBy(() -> visit(context)).isInstanceOf(RejectedException.class);
             assertThatThrownBy(() -> visits(service)).hasMessageContaining("unfinished restore");
             assertThat(service.status().backend().unreachableSince()).isNotNull();
+            assertThat(service.status().backend().details()).containsEntry(BackendInfo.REFUSED, "true");
             assertThat(view).isNotDone();
 
             SyncBackups.of(store.backend()).restore(file, RestoreOptions.defaults());

@@ -25,6 +25,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -56,6 +58,8 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -106,11 +110,11 @@ class LoadGateTest {
 
         calls.allow(1);
 
-        awaitEvents(context, ACCEPTING_TRAFFIC, REFUSING_TRAFFIC, ACCEPTING_TRAFFIC);
+        awaitEvents(context, ACCEPTING_TRAFFIC, ACCEPTING_TRAFFIC);
         assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
         assertThat(context.getBean(Probe.class).probed)
                 .as("the state that a probe finds during each event")
-                .containsExactly(REFUSING_TRAFFIC, REFUSING_TRAFFIC, ACCEPTING_TRAFFIC);
+                .containsExactly(REFUSING_TRAFFIC, ACCEPTING_TRAFFIC);
     }
 
     @ParameterizedTest
@@ -243,6 +247,43 @@ class LoadGateTest {
         context.close();
     }
 
+    @ParameterizedTest
+    @ServerTest
+    @CsvSource({"redis, resetpass", "redis, -xadd", "kafka, resetpass"})
+    @DisplayName(
+            "F37: a store that refuses the node keeps it unready beyond the stall timeout, and does not delay the start")
+    void refusedNode(String mode, String rule, CapturedOutput output) {
+        try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE)) {
+            redis.call("ACL", "SETUSER", "shop", "on", ">secret", "~*", "&*", "+@all", rule);
+            var context = run(
+                    new SpringApplicationBuilder(App.class, WithRedis.class, Calls.class, DenyList.class, Handle.class)
+                            .web(WebApplicationType.NONE)
+                            .properties(
+                                    "logging.level.io.distsync.boot.internal.load=info",
+                                    "sync.mode=" + mode,
+                                    "spring.data.redis.url=redis://shop:secret@127.0.0.1:" + redis.port(),
+                                    "spring.kafka.bootstrap-servers=127.0.0.1:" + Ports.free(),
+                                    "sync.timeout=1m",
+                                    "sync.lifecycle.load-wait=1h",
+                                    "sync.lifecycle.load-stall-timeout=1d"));
+            assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+            eventually().untilAsserted(() -> assertThat(output).contains("but the store refuses this node"));
+
+            var loads = new PendingLoads(
+                    context.getBeanFactory(),
+                    () -> context.getBean(SyncService.class),
+                    TimeSource::system,
+                    PendingLoads.POLL);
+            loads.poll(loads.unfinished());
+            loads.poll(loads.unfinished());
+            assertThat(loads.unfinished()).hasSize(2);
+
+            redis.call("ACL", "SETUSER", "shop", ">secret", "+@all");
+            awaitReady(context);
+            context.close();
+        }
+    }
+
     @Test
     @DisplayName("F37: only an outage of sync.timeout ends the wait for a load that has begun")
     void reconnect() {
@@ -331,8 +372,7 @@ class LoadGateTest {
         eventually().untilAsserted(() -> assertThat(output).contains("no longer waits for first loads"));
         assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
 
-        assertThat(context.getBean(Probe.class).events)
-                .containsExactly(ACCEPTING_TRAFFIC, REFUSING_TRAFFIC, REFUSING_TRAFFIC);
+        assertThat(context.getBean(Probe.class).events).containsExactly(ACCEPTING_TRAFFIC, REFUSING_TRAFFIC);
         AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
         assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
     }
@@ -353,12 +393,11 @@ class LoadGateTest {
         backend.hold();
         var context = start(DenyList.class, "sync.timeout=50ms");
         Probe probe = context.getBean(Probe.class);
-        awaitEvents(context, ACCEPTING_TRAFFIC, REFUSING_TRAFFIC);
 
         context.close();
 
         assertThat(probe.atDestruction).isEqualTo(REFUSING_TRAFFIC);
-        assertThat(probe.events).containsExactly(ACCEPTING_TRAFFIC, REFUSING_TRAFFIC);
+        assertThat(probe.events).containsExactly(ACCEPTING_TRAFFIC);
     }
 
     @Test
@@ -421,6 +460,9 @@ class LoadGateTest {
         SyncListenerAutoConfiguration.class
     })
     static class App {}
+
+    @ImportAutoConfiguration({DataRedisAutoConfiguration.class, KafkaAutoConfiguration.class})
+    static class WithRedis {}
 
     /** Records the readiness events, and the state during each. */
     static final class Probe implements AutoCloseable {

@@ -263,6 +263,9 @@ public final class ClusterTopology implements Topology {
         if (slotsWithoutServer > 0) {
             details.put("slotsWithoutMaster", String.valueOf(slotsWithoutServer));
         }
+        if (all.isEmpty()) {
+            details.putAll(Failures.detailsOfRefusal(Failures.ofServer(name(), refreshFailure)));
+        }
         all.values().forEach(server -> details.putAll(server.details()));
         return details;
     }

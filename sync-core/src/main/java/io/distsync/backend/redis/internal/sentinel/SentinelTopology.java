@@ -226,7 +226,9 @@ public final class SentinelTopology implements Topology {
         if (current != null) {
             details.putAll(current.details());
         } else if (cause != null) {
-            details.put("problem", String.valueOf(Failures.ofServer(name, cause).getMessage()));
+            NotAppliedException failure = Failures.ofServer(name, cause);
+            details.put("problem", String.valueOf(failure.getMessage()));
+            details.putAll(Failures.detailsOfRefusal(failure));
         }
         details.put("sentinels", sentinels);
         return details;
