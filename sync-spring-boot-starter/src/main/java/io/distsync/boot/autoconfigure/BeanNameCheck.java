@@ -11,7 +11,6 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.MethodMetadata;
 
@@ -23,7 +22,6 @@ import org.springframework.core.type.MethodMetadata;
  * own. A registrar that the auto-configuration imported directly would run after its bean methods.
  */
 @Import(BeanNameCheck.Registrar.class)
-@Lazy
 final class BeanNameCheck {
 
     /** Returns whether the definition comes from a bean method of the starter. */

@@ -11,8 +11,6 @@ import org.springframework.core.env.Environment;
  * Excludes the properties of the starter and the mode from Spring Cloud's refresh. The properties are records, which cannot be rebound.
  * Spring Cloud Context 5.0.2 tries anyway and logs a stack trace for each record. It finds the beans with a
  * post-processor, so this class marks them as synthetic, which exempts them from post-processing.
- *
- * <p>It also makes them lazy, so that an unused feature does not bind its defaults. {@link LazySettings} binds those that are set.
  */
 final class FixedSettings implements BeanFactoryPostProcessor {
 
@@ -26,7 +24,6 @@ final class FixedSettings implements BeanFactoryPostProcessor {
                     && definition.hasBeanClass()
                     && isFixed(definition.getBeanClass(), "sync." + mode.name())) {
                 definition.setSynthetic(true);
-                definition.setLazyInit(true);
             }
         }
     }

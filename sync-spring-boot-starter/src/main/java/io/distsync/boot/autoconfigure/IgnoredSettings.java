@@ -206,6 +206,7 @@ final class IgnoredSettings {
     }
 
     private Set<String> boundNames() {
+        propertiesBeans("sync").forEach(beans::getBean); // Binds them if they are lazy.
         return context.getBean(BoundConfigurationProperties.class).getAll().keySet().stream()
                 .filter(ROOT::isAncestorOf)
                 .map(IgnoredSettings::uniform)

@@ -67,7 +67,6 @@ class LifecycleConfiguration {
     }
 
     @Bean
-    @Lazy
     StatusSection syncStartupSection(Readiness readiness) {
         return new StartupSection(readiness);
     }

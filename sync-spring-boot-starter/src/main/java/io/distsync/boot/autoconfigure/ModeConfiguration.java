@@ -7,7 +7,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
@@ -17,7 +16,6 @@ import org.springframework.stereotype.Component;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean({SyncBackend.class, SyncService.class})
 @Import(ModeConfiguration.Selector.class)
-@Lazy
 class ModeConfiguration {
 
     /** Runs before the condition is evaluated, so an unknown mode fails the start of every application. */

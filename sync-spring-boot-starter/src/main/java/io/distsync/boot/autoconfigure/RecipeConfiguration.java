@@ -22,11 +22,10 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Configures locks, semaphores, counters, elections and the registry. A recipe is created when the application asks for it.
+ * Configures locks, semaphores, counters, elections and the registry. A recipe starts no thread until its first use.
  * Recipes close before the service, so they can still release their entries in the store.
  */
 @Configuration(proxyBeanMethods = false)
-@Lazy
 class RecipeConfiguration {
 
     @Bean
@@ -41,7 +40,7 @@ class RecipeConfiguration {
                 .defaults(LockOptions.defaults().withLease(properties.lock().lease()))
                 .owner(ProcessName.of(environment))
                 .time(time)
-                .metrics(metrics.getIfAvailable(() -> HoldMetrics.NONE))
+                .metrics(metrics.getIfUnique(() -> HoldMetrics.NONE))
                 .build();
     }
 
@@ -57,7 +56,7 @@ class RecipeConfiguration {
                 .lease(properties.semaphore().lease())
                 .owner(ProcessName.of(environment))
                 .time(time)
-                .metrics(metrics.getIfAvailable(() -> HoldMetrics.NONE))
+                .metrics(metrics.getIfUnique(() -> HoldMetrics.NONE))
                 .build();
     }
 
@@ -95,11 +94,13 @@ class RecipeConfiguration {
     // An application may define several beans of a recipe. The inventory then covers the default prefix.
 
     @Bean
+    @Lazy
     ResourceKind syncLockInventory(ActiveService active, ObjectProvider<SyncLocks> locks) {
         return locks.getIfUnique(() -> SyncLocks.using(active.service())).inventory();
     }
 
     @Bean
+    @Lazy
     ResourceKind syncSemaphoreInventory(ActiveService active, ObjectProvider<SyncSemaphores> semaphores) {
         return semaphores
                 .getIfUnique(() -> SyncSemaphores.using(active.service()))
@@ -107,6 +108,7 @@ class RecipeConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncElectionInventory(ActiveService active, ObjectProvider<SyncElections> elections) {
         return elections
                 .getIfUnique(() -> SyncElections.using(active.service()))
@@ -114,6 +116,7 @@ class RecipeConfiguration {
     }
 
     @Bean
+    @Lazy
     ResourceKind syncInstanceInventory(ActiveService active, ObjectProvider<SyncRegistry> registry) {
         return registry.getIfUnique(() -> SyncRegistry.using(active.service())).inventory();
     }

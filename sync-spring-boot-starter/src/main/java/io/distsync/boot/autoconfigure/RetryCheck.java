@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.resilience.retry.MethodRetryEvent;
@@ -20,7 +19,6 @@ import org.springframework.util.ExceptionTypeFilter;
 
 /** Warns once for each {@link Retryable} method that is repeated after an unknown outcome without asking for that. */
 @ConditionalOnClass(MethodRetryEvent.class) // since Spring Framework 7.0.3
-@Lazy
 final class RetryCheck implements ApplicationListener<MethodRetryEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(RetryCheck.class);

@@ -21,7 +21,6 @@ final class StartupReport implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        new LazySettings(context).validate();
         BeanFactory parent = context.getParentBeanFactory();
         if (parent != null && parent.containsBean(StoreOrigin.ACTIVE_SERVICE)) {
             return; // The parent context has bound the settings and reported them.

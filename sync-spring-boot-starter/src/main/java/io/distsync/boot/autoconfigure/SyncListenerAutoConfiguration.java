@@ -8,7 +8,6 @@ import io.distsync.boot.internal.listener.ListenerConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Lazy;
 
 /**
  * Auto-configuration for {@link SyncListener} methods. Each context in a hierarchy scans its own beans. Backs off if
@@ -17,5 +16,4 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, TopicCatalog.class})
 @Import(ListenerConfiguration.class)
-@Lazy
 public final class SyncListenerAutoConfiguration {}

@@ -54,14 +54,11 @@ class AheadOfTimeTest {
     }
 
     @Test
-    void recipesAreCreatedOnFirstUseAndCanBeReplaced() throws Exception {
+    void recipesExistAfterTheStartAndCanBeReplaced() throws Exception {
         List<?> singletons = (List<?>) call(LateUseApplication.class, "singletons");
         Object[] recipes = {"syncJobs", "syncElections", "syncSemaphores", "syncShards"};
 
-        assertThat(singletons.get(0))
-                .asInstanceOf(InstanceOfAssertFactories.LIST)
-                .doesNotContain(recipes);
-        assertThat(singletons.get(1))
+        assertThat(singletons)
                 .asInstanceOf(InstanceOfAssertFactories.LIST)
                 .contains(recipes)
                 .contains("ownCounters")

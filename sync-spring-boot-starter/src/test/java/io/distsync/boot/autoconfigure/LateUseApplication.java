@@ -59,13 +59,13 @@ public class LateUseApplication {
                 .run();
     }
 
-    /** Returns the names of the singletons after the start, and after the use of all recipes. */
-    public static List<List<String>> singletons() {
+    /** Uses all recipes, and returns the names of the singletons that existed before. */
+    public static List<String> singletons() {
         try (ConfigurableApplicationContext context = start()) {
             List<String> atStart = List.of(context.getBeanFactory().getSingletonNames());
             RECIPES.forEach(context::getBean);
             runJob(context);
-            return List.of(atStart, List.of(context.getBeanFactory().getSingletonNames()));
+            return atStart;
         }
     }
 

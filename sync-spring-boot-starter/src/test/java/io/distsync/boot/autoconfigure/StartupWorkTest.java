@@ -1,23 +1,25 @@
 package io.distsync.boot.autoconfigure;
 
-import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.distsync.SyncService;
 import io.distsync.admin.ResourceKind;
 import io.distsync.admin.SyncAdmin;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backup.SyncBackups;
 import io.distsync.boot.LeaderOnly;
-import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.internal.BackgroundWork;
-import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
+import io.distsync.cache.SyncCaches;
 import io.distsync.election.SyncElections;
 import io.distsync.job.SyncJobs;
+import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.SyncLocks;
+import io.distsync.shard.SyncShards;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,9 +27,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.mockito.AdditionalAnswers;
+import org.mockito.Mockito;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -38,7 +41,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.util.ClassUtils;
 
-/** Limits the work at the start of an application that uses no recipe. */
+/** Tests which beans exist after the start, and that an unused recipe does no I/O. */
 @SlowTest
 class StartupWorkTest {
 
@@ -71,44 +74,8 @@ class StartupWorkTest {
                 .toList();
     }
 
-    private static List<String> ofStarter(String[] names) {
-        return Stream.of(names)
-                .filter(name -> name.startsWith("sync") || name.startsWith("io.distsync."))
-                .toList();
-    }
-
-    /** Each of these costs every application time at its start. Make a new bean lazy before you raise a count. */
     @Test
-    void applicationWithoutRecipesGetsFewBeans() {
-        plain.run(context -> assertSoftly(softly -> {
-            softly.assertThat(ofStarter(context.getBeanDefinitionNames()).size())
-                    .as("definitions")
-                    .isEqualTo(118);
-            softly.assertThat(ofStarter(context.getBeanFactory().getSingletonNames())
-                            .size())
-                    .as("created beans")
-                    .isEqualTo(47);
-            softly.assertThat(ofStarter(context.getBeanNamesForType(BeanPostProcessor.class)))
-                    .containsExactlyInAnyOrder(
-                            "syncRestoreTrigger",
-                            "syncContextLifetime",
-                            AnnotationPostProcessor.class.getName(),
-                            "syncAnnotationCompletion");
-            softly.assertThat(createdRecipes(context)).isEmpty();
-        }));
-    }
-
-    @Test
-    void healthCheckCreatesNoRecipe() {
-        plain.run(context -> {
-            context.getBeanProvider(StatusSection.class).forEach(StatusSection::health);
-
-            assertThat(createdRecipes(context)).isEmpty();
-        });
-    }
-
-    @Test
-    void healthShowsARecipeThatIsCreatedAfterTheFirstCheck() {
+    void healthShowsARecipeThatIsUsedAfterTheFirstCheck() {
         plain.run(context -> {
             StatusSection jobs = context.getBean("syncJobsSection", StatusSection.class);
             assertThat(jobs.health()).isNull();
@@ -116,15 +83,6 @@ class StartupWorkTest {
             LateUseApplication.runJob(context);
 
             assertThat(jobs.health()).isNotNull();
-        });
-    }
-
-    @ParameterizedTest
-    @MethodSource("recipes")
-    void recipeIsCreatedOnFirstUse(Class<?> type) {
-        plain.run(context -> {
-            assertThat(createdRecipes(context)).doesNotContain(type);
-            assertThat(context.getBean(type)).isNotNull();
         });
     }
 
@@ -138,37 +96,18 @@ class StartupWorkTest {
         public void run() {}
     }
 
-    static class Scheduled {
-        final AtomicBoolean ran = new AtomicBoolean();
-
-        @SyncJob(name = "job", fixedRateString = "1h")
-        void run() {
-            ran.set(true);
-        }
-    }
-
-    @Test
-    void annotationCreatesOnlyItsOwnRecipe() {
-        plain.withBean(Locked.class)
-                .run(context -> assertThat(createdRecipes(context)).containsExactly(SyncLocks.class));
-        plain.withBean(Leading.class)
-                .run(context -> assertThat(createdRecipes(context)).containsExactly(SyncElections.class));
-        plain.withBean(Scheduled.class).run(context -> {
-            eventually().untilTrue(context.getBean(Scheduled.class).ran);
-            assertThat(createdRecipes(context)).containsExactly(SyncJobs.class);
-        });
-    }
-
     /** A worker could not create the recipe while the bean that waits for it holds the container's lock. */
     @Test
     void lazyBeanBringsItsRecipeBeforeItsFirstCall() {
-        plain.withBean(Locked.class, Locked::new, bean -> bean.setLazyInit(true))
-                .withBean(Leading.class, Leading::new, bean -> bean.setLazyInit(true))
+        plain.withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withBean(Locked.class)
+                .withBean(Leading.class)
                 .run(context -> {
                     context.getBean(Locked.class);
                     context.getBean(Leading.class);
 
-                    assertThat(createdRecipes(context)).containsExactly(SyncLocks.class, SyncElections.class);
+                    assertThat(createdRecipes(context)).contains(SyncLocks.class, SyncElections.class);
                 });
     }
 
@@ -216,7 +155,7 @@ class StartupWorkTest {
     }
 
     @Test
-    void jobsThatAreCreatedAfterTheStartKeepTheJvmAlive() {
+    void jobsThatAreScheduledAfterTheStartKeepTheJvmAlive() {
         plain.run(context -> {
             var defined = BackgroundWork.whenDefinedIn(context);
             assertThat(defined).isNotDone();
@@ -225,6 +164,38 @@ class StartupWorkTest {
 
             assertThat(defined).isCompleted();
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {SyncLocks.class, SyncElections.class, SyncShards.class, SyncCaches.class, HoldMetrics.class})
+    <T> void applicationCanDefineTwoBeansThatItDoesNotInject(Class<T> type) {
+        plain.withBean("first", type, () -> mock(type))
+                .withBean("second", type, () -> mock(type))
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void recipesExistAfterTheStart() {
+        plain.run(context -> assertThat(createdRecipes(context))
+                .containsAll(recipes().stream()
+                        .filter(type -> type != SyncAdmin.class && type != SyncBackups.class)
+                        .toList()));
+    }
+
+    @Test
+    void unusedRecipesDoNotAccessTheStore() {
+        try (SyncBackend store = LocalSyncBackend.create()) {
+            SyncBackend backend = mock(SyncBackend.class, AdditionalAnswers.delegatesTo(store));
+
+            plain.withBean(SyncBackend.class, () -> backend).run(context -> {
+                context.getBeanProvider(StatusSection.class).forEach(StatusSection::health);
+
+                assertThat(Mockito.mockingDetails(backend).getInvocations())
+                        .extracting(call -> call.getMethod().getName())
+                        .isSubsetOf("info", "unwrap", "admin", "openCacheStore");
+            });
+        }
     }
 
     static class LazyJobs {

@@ -26,10 +26,11 @@ import org.springframework.core.env.Environment;
 /** Auto-configuration for {@link SyncBackups} and for the endpoint {@code syncbackup}. */
 @AutoConfiguration(after = SyncAdminAutoConfiguration.class)
 @ConditionalOnBean(ActiveService.class)
-@Lazy
 public final class SyncBackupAutoConfiguration {
 
+    /** The bean is lazy, because a mock of the application's own service has no backend. */
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     SyncBackups syncBackups(ActiveService active, Environment environment) {
         return SyncBackups.of(active.service().backend())

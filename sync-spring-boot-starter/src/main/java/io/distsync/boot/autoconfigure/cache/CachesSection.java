@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
 
 /** Describes the open caches in the endpoint and in the health indicator. A degraded cache still answers. */
-record CachesSection(ObjectProvider<SyncCaches> sources) implements StatusSection {
+record CachesSection(List<SyncCaches> sources) implements StatusSection {
 
     private static final int MAX_HEALTH_NAMES = 20;
 

@@ -5,7 +5,6 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.boot.internal.StoreResetListener;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.boot.internal.redis.SeparateCacheStore;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
@@ -13,7 +12,6 @@ import io.distsync.time.TimeSource;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -33,7 +31,6 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncCacheProperties.class)
-@Lazy
 class NearCacheConfiguration {
 
     /** The client is a separate bean, so that it is closed after the caches. Tests with an in-memory store ignore it. */
@@ -66,6 +63,7 @@ class NearCacheConfiguration {
     }
 
     @Bean
+    @Lazy
     @ConditionalOnSingleCandidate(SyncCaches.class)
     ResourceKind syncCacheInventory(
             SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {
@@ -82,7 +80,7 @@ class NearCacheConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(CachesSection.Descriptor.class)
-    CachesSection syncCachesSection(BeanFactory beans) {
-        return new CachesSection(new UsedRecipe<>(beans, SyncCaches.class));
+    CachesSection syncCachesSection(ObjectProvider<SyncCaches> caches) {
+        return new CachesSection(caches.stream().toList());
     }
 }

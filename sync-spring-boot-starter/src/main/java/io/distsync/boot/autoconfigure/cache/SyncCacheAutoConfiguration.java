@@ -6,7 +6,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /** Auto-configuration for {@link SyncCaches} and for a {@link CacheManager} that uses them. */
@@ -20,5 +19,4 @@ import org.springframework.core.Ordered;
     CacheMetersConfiguration.class,
     MissingCaffeineConfiguration.class
 })
-@Lazy
 public final class SyncCacheAutoConfiguration {}

@@ -16,14 +16,12 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 
 /** Auto-configuration for {@link LiveProperties} and, if the application imports {@code sync:}, for {@link SyncConfig}. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @Import(ImportConfiguration.class)
 @RegisterReflection(classes = CurrentInjection.class, memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
-@Lazy
 public final class SyncConfigAutoConfiguration {
 
     /** Serves each injection point for which no bean has the exact generic type, even if sync is disabled. */

@@ -4,6 +4,7 @@ import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.NotLeaderException;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.LeaderTerm;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.support.AopUtils;
 
 /** Invokes a method only while this node is the leader. */
 final class LeaderInterceptor implements MethodInterceptor {
@@ -41,7 +41,7 @@ final class LeaderInterceptor implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object target = Objects.requireNonNull(call.getThis());
-        LeaderMethod method = methods.of(call.getMethod(), AopUtils.getTargetClass(target));
+        LeaderMethod method = methods.of(call.getMethod(), BeanMethods.classOf(target));
         Participation participation = leaderships.ensureJoined(method.election());
         if (participation == null) {
             return skipOrFail(method);

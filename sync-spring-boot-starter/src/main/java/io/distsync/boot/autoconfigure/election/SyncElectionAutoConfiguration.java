@@ -31,7 +31,6 @@ import org.springframework.context.annotation.Role;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(SyncElections.class)
 @Import({AnnotationPostProcessor.class, MissedCalls.class})
-@Lazy
 public final class SyncElectionAutoConfiguration {
 
     @Bean
@@ -56,8 +55,7 @@ public final class SyncElectionAutoConfiguration {
     }
 
     @Bean
-    @Lazy(false)
-    static Leaderships syncLeaderships(
+    Leaderships syncLeaderships(
             AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
             ObjectProvider<SyncElections> elections,
             SyncService service,
@@ -82,6 +80,7 @@ public final class SyncElectionAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @Lazy
     static AnnotationSupport syncLeaderSupport(
             AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
             ObjectProvider<SyncElections> elections,

@@ -6,14 +6,12 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.election.SyncElections;
 import io.distsync.lock.SyncLocks;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -50,7 +48,10 @@ public final class SyncEndpointAutoConfiguration {
                 SyncService service,
                 ObjectProvider<ActiveService> active,
                 ObjectProvider<SyncListenerRegistry> listeners,
-                BeanFactory beans,
+                ObjectProvider<SyncLocks> locks,
+                ObjectProvider<SyncSemaphores> semaphores,
+                ObjectProvider<SyncElections> elections,
+                ObjectProvider<SyncRegistry> registry,
                 ObjectProvider<Balancer> balancers,
                 ObjectProvider<StatusSection> sections,
                 SyncEndpointProperties properties,
@@ -59,10 +60,10 @@ public final class SyncEndpointAutoConfiguration {
                     ActiveService.of(active, service),
                     listeners::getIfAvailable,
                     new Recipes(
-                            new UsedRecipe<>(beans, SyncLocks.class)::getIfUnique,
-                            new UsedRecipe<>(beans, SyncSemaphores.class)::getIfUnique,
-                            new UsedRecipe<>(beans, SyncElections.class)::getIfUnique,
-                            new UsedRecipe<>(beans, SyncRegistry.class)::getIfUnique,
+                            locks::getIfUnique,
+                            semaphores::getIfUnique,
+                            elections::getIfUnique,
+                            registry::getIfUnique,
                             balancers::stream),
                     sections,
                     properties.showValues(),

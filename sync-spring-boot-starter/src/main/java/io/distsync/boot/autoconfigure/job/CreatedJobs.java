@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.util.ClassUtils;
 
@@ -41,7 +40,7 @@ final class CreatedJobs implements AnnotationSupport {
     /** Adds the interceptor before other threads use the proxy. */
     @Override
     public void complete(Object bean, String beanName) {
-        Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+        Class<?> type = ClassUtils.getUserClass(BeanMethods.classOf(bean));
         if (!(bean instanceof AopInfrastructureBean) && !jobsOf(type).isEmpty()) {
             BodyInterceptor.addTo(proxiesOf(bean, beanName));
             boolean scoped = ScopedProxyUtils.isScopedTarget(beanName);

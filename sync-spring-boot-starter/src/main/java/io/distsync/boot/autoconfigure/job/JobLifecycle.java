@@ -7,7 +7,6 @@ import io.distsync.internal.recipe.CurrentRun;
 import io.distsync.job.SyncJobs;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -23,45 +22,33 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
 
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 128;
 
+    private final SyncJobs jobs;
     private final ApplicationContext context;
     private final Readiness readiness;
-    private final CompletableFuture<SyncJobs> firstJobs = new CompletableFuture<>();
+    private final boolean enabled;
     private volatile boolean running;
-    private @Nullable SyncJobs jobs;
     private boolean refreshed;
     private boolean accepting;
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
-    JobLifecycle(ApplicationContext context, Readiness readiness) {
+    JobLifecycle(SyncJobs jobs, ApplicationContext context, Readiness readiness, boolean enabled) {
+        this.jobs = jobs;
         this.context = context;
         this.readiness = readiness;
-    }
-
-    /** Takes charge of the jobs, and starts them if the context already runs. */
-    synchronized void manage(SyncJobs managed) {
-        jobs = managed;
-        admit();
-        firstJobs.complete(managed);
-    }
-
-    /** Takes charge of the jobs, unless the application has defined others. */
-    synchronized void manageByDefault(SyncJobs managed) {
-        if (jobs == null) {
-            manage(managed);
-        }
+        this.enabled = enabled;
     }
 
     @Override
     public synchronized void start() {
         running = true;
-        if (refreshed) {
+        if (enabled && refreshed) {
             accepting = true;
             admit();
         }
     }
 
     private synchronized void admit() {
-        if (!accepting || jobs == null) {
+        if (!accepting) {
             return;
         }
         if (readiness.isReadyOrTimedOut()) {
@@ -72,13 +59,9 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
     }
 
     @Override
-    public synchronized CompletableFuture<?> whenDefined() {
-        return jobs == null ? firstJobs.thenCompose(JobLifecycle::whenScheduled) : whenScheduled(jobs);
-    }
-
-    private static CompletableFuture<Void> whenScheduled(SyncJobs jobs) {
+    public CompletableFuture<?> whenDefined() {
         // A mock of the jobs returns null.
-        return Objects.requireNonNullElseGet(jobs.whenScheduled(), CompletableFuture::new);
+        return Objects.requireNonNullElseGet(enabled ? jobs.whenScheduled() : null, CompletableFuture::new);
     }
 
     @Override
@@ -119,7 +102,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
         if (accepting) {
             accepting = false;
             // A mock of the jobs returns null.
-            stopped = Objects.requireNonNullElse(jobs == null ? null : jobs.stop(), stopped);
+            stopped = Objects.requireNonNullElse(jobs.stop(), stopped);
         }
         return stopped;
     }

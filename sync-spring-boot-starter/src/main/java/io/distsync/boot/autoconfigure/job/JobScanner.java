@@ -2,9 +2,7 @@ package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.boot.internal.method.BeanMethods;
-import io.distsync.job.SyncJobs;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.FactoryBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
@@ -24,7 +21,7 @@ import org.springframework.util.ClassUtils;
 final class JobScanner implements SmartInitializingSingleton {
 
     private final ConfigurableListableBeanFactory beans;
-    private final ObjectProvider<DeclaredJobs> jobs;
+    private final DeclaredJobs jobs;
     private final CreatedJobs created;
     private final Map<Place, List<String>> declaredNames = new ConcurrentHashMap<>();
     private volatile boolean scanned;
@@ -40,7 +37,7 @@ final class JobScanner implements SmartInitializingSingleton {
         }
     }
 
-    JobScanner(ConfigurableListableBeanFactory beans, ObjectProvider<DeclaredJobs> jobs, CreatedJobs created) {
+    JobScanner(ConfigurableListableBeanFactory beans, DeclaredJobs jobs, CreatedJobs created) {
         this.beans = beans;
         this.jobs = jobs;
         this.created = created;
@@ -48,9 +45,6 @@ final class JobScanner implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (new UsedRecipe<>(beans, SyncJobs.class).isUsed()) {
-            DeclaredJobs unused = jobs.getObject(); // Its creation passes the application's jobs to the lifecycle.
-        }
         for (Class<? extends Annotation> annotation : JobMethod.ANNOTATIONS) {
             BeanMethods.forEach(beans, annotation, (beanName, type, method, found) -> addOnce(beanName, type, method));
         }
@@ -78,7 +72,7 @@ final class JobScanner implements SmartInitializingSingleton {
         try {
             JobMethod job = JobMethod.of(beanName, type, method);
             // A lazy bean must fail at startup, not at its first run. After the scan, the bean may be in creation.
-            if (jobs.getObject().add(job) && !scanned) {
+            if (jobs.add(job) && !scanned) {
                 JobTarget.check(job, beans);
             }
         } catch (RuntimeException e) { // The next creation of the bean must fail too.

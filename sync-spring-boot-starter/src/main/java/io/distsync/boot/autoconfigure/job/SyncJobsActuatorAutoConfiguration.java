@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
 import io.distsync.time.TimeSource;
@@ -9,14 +8,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 
 /** Auto-configuration for the meters and the health of {@link SyncJobs}. */
 @AutoConfiguration(
@@ -27,18 +25,16 @@ import org.springframework.context.annotation.Lazy;
         })
 @ConditionalOnBean(SyncProperties.class)
 @ConditionalOnSingleCandidate(SyncJobs.class)
-@Lazy
 public final class SyncJobsActuatorAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(JobDescriptors.Job.class)
-    JobsSection syncJobsSection(BeanFactory beans) {
-        return new JobsSection(status(beans));
+    JobsSection syncJobsSection(ObjectProvider<SyncJobs> jobs) {
+        return new JobsSection(status(jobs));
     }
 
-    private static Supplier<List<JobStatus>> status(BeanFactory beans) {
-        UsedRecipe<SyncJobs> jobs = new UsedRecipe<>(beans, SyncJobs.class);
-        return () -> jobs.isUsed() ? beans.getBean(SyncJobs.class).status() : List.of();
+    private static Supplier<List<JobStatus>> status(ObjectProvider<SyncJobs> jobs) {
+        return () -> jobs.getObject().status();
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -48,9 +44,9 @@ public final class SyncJobsActuatorAutoConfiguration {
 
         @Bean
         MicrometerJobMetrics syncJobMetrics(
-                MeterRegistry registry, BeanFactory beans, TimeSource time, SyncProperties properties) {
+                MeterRegistry registry, ObjectProvider<SyncJobs> jobs, TimeSource time, SyncProperties properties) {
             return new MicrometerJobMetrics(
-                    registry, status(beans), time, properties.metrics().maxTopics());
+                    registry, status(jobs), time, properties.metrics().maxTopics());
         }
     }
 }

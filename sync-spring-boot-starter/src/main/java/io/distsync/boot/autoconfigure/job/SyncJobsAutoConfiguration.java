@@ -34,7 +34,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncJobsProperties.class)
 @Import(AnnotationPostProcessor.class)
-@Lazy
 public final class SyncJobsAutoConfiguration {
 
     /** Each context has its own jobs, because they start and stop with its beans. */
@@ -46,7 +45,6 @@ public final class SyncJobsAutoConfiguration {
             TimeSource time,
             Environment environment,
             ShutdownTimes shutdown,
-            JobLifecycle lifecycle,
             ObjectProvider<JobMetrics> metrics,
             ObjectProvider<JobsCustomizer> customizers) {
         Duration phaseTimeout = Binder.get(environment)
@@ -64,22 +62,19 @@ public final class SyncJobsAutoConfiguration {
             builder.namespace(properties.namespace());
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        SyncJobs jobs = builder.build();
-        if (properties.enabled()) {
-            lifecycle.manageByDefault(jobs); // The application may first ask for this bean after its start.
-        }
-        return jobs;
+        return builder.build();
     }
 
     @Bean
+    @Lazy
     ResourceKind syncJobInventory(SyncJobs syncJobs) {
         return syncJobs.inventory();
     }
 
     @Bean
-    @Lazy(false)
-    static JobLifecycle syncJobLifecycle(ApplicationContext context, Readiness readiness) {
-        return new JobLifecycle(context, readiness);
+    JobLifecycle syncJobLifecycle(
+            SyncJobs syncJobs, SyncJobsProperties properties, ApplicationContext context, Readiness readiness) {
+        return new JobLifecycle(syncJobs, context, readiness, properties.enabled());
     }
 
     @Bean
@@ -94,11 +89,7 @@ public final class SyncJobsAutoConfiguration {
             SyncJobsProperties properties,
             ActiveService active,
             JobSchedulers schedulers,
-            JobLifecycle lifecycle,
             JobCheck check) {
-        if (properties.enabled()) {
-            lifecycle.manage(syncJobs);
-        }
         DeclaredJobs declared =
                 new DeclaredJobs(beans, syncJobs, schedulers, JobAttributes.Defaults.of(properties, active));
         check.onRefresh(declared::refresh);
@@ -106,9 +97,7 @@ public final class SyncJobsAutoConfiguration {
     }
 
     @Bean
-    @Lazy(false)
-    static JobScanner syncJobScanner(
-            ConfigurableListableBeanFactory beans, ObjectProvider<DeclaredJobs> declared, CreatedJobs created) {
+    JobScanner syncJobScanner(ConfigurableListableBeanFactory beans, DeclaredJobs declared, CreatedJobs created) {
         return new JobScanner(beans, declared, created);
     }
 

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.OnBusy;
+import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
@@ -20,7 +21,6 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.support.AopUtils;
 
 /** Calls a method while holding its lock. */
 final class LockedInterceptor implements MethodInterceptor {
@@ -50,7 +50,7 @@ final class LockedInterceptor implements MethodInterceptor {
     @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object target = Objects.requireNonNull(call.getThis());
-        LockedMethod method = methods.of(call.getMethod(), AopUtils.getTargetClass(target));
+        LockedMethod method = methods.of(call.getMethod(), BeanMethods.classOf(target));
         String name = methods.name(method, call.getMethod(), call.getArguments(), target);
         LockGrant grant;
         try {

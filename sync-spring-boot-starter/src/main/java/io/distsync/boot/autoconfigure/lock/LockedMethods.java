@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -39,7 +40,7 @@ final class LockedMethods {
 
     /** Returns the lock name for a call. */
     String name(LockedMethod locked, Method method, @Nullable Object[] arguments, Object target) {
-        Class<?> type = AopUtils.getTargetClass(target);
+        Class<?> type = BeanMethods.classOf(target);
         Method specific = AopUtils.getMostSpecificMethod(method, type);
         MethodBasedEvaluationContext call = new MethodBasedEvaluationContext(
                 new LockedCall(specific, arguments, target, type), specific, arguments, LockName.PARAMETER_NAMES);

@@ -28,7 +28,6 @@ import org.springframework.context.annotation.Role;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, SyncLocks.class})
 @Import({AnnotationPostProcessor.class, ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
-@Lazy
 public final class SyncLockAutoConfiguration {
 
     /** Child contexts share this bean, so that locks are reentrant across contexts. */
@@ -45,8 +44,7 @@ public final class SyncLockAutoConfiguration {
     }
 
     @Bean
-    @Lazy(false)
-    static LockLifecycle syncLockLifecycle() {
+    LockLifecycle syncLockLifecycle() {
         return new LockLifecycle();
     }
 
@@ -75,7 +73,9 @@ public final class SyncLockAutoConfiguration {
                         candidate::resolve));
     }
 
+    /** The bean is lazy, because an application without locked methods may have several {@link SyncLocks}. */
     @Bean
+    @Lazy
     LockedInterceptor syncLockedInterceptor(
             LockedMethods methods,
             ThreadGrants grants,
@@ -87,6 +87,7 @@ public final class SyncLockAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @Lazy
     static AnnotationSupport syncLockedSupport(
             LockedMethods methods, ObjectProvider<LockedInterceptor> interceptor, ConfigurableBeanFactory beans) {
         return new MethodAdvice<>(methods.methods(), interceptor::getObject, beans)

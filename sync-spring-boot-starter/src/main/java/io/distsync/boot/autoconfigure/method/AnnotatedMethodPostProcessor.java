@@ -1,14 +1,21 @@
 package io.distsync.boot.autoconfigure.method;
 
+import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.MethodAnnotations;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.DefaultAdvisorChainFactory;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
@@ -41,7 +48,10 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        Object proxy = advise(bean, beanName);
+        if (hasAdvice(bean)) {
+            return bean;
+        }
+        Object proxy = advise(hasEligibleTarget(bean) && !acceptsAdvice(bean) ? enclose(bean) : bean, beanName);
         if (proxy instanceof Advised advised) {
             SpringRetry.moveInsideRetries(advised, advisor);
         }
@@ -54,6 +64,31 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
     @Override
     protected boolean isEligible(Class<?> targetClass) {
         return MethodAnnotations.isCandidate(targetClass, methods.type()) && super.isEligible(targetClass);
+    }
+
+    /** A bean can be another bean, or a proxy for it. A second loop over the shards would repeat each call. */
+    private boolean hasAdvice(Object bean) {
+        return Stream.iterate(bean, Advised.class::isInstance, AopProxyUtils::getSingletonTarget)
+                .anyMatch(proxy -> ((Advised) proxy).indexOf(Objects.requireNonNull(advisor)) >= 0);
+    }
+
+    private boolean acceptsAdvice(Object bean) {
+        return bean instanceof Advised proxy && !proxy.isFrozen() && isEligible(AopUtils.getTargetClass(bean));
+    }
+
+    /** Encloses a frozen, opaque or nested JDK proxy in one that accepts advice and shows the annotated class to pointcuts. */
+    private Object enclose(Object proxy) {
+        Class<?> type = BeanMethods.classOf(proxy);
+        ProxyFactory outer = new ProxyFactory(proxy.getClass().getInterfaces());
+        outer.setTargetSource(new SingletonTargetSource(proxy) {
+            @Override
+            public Class<?> getTargetClass() {
+                return type;
+            }
+        });
+        outer.setAdvisorChainFactory((config, method, proxyClass) ->
+                DefaultAdvisorChainFactory.INSTANCE.getInterceptorsAndDynamicInterceptionAdvice(config, method, type));
+        return outer.getProxy(getProxyClassLoader());
     }
 
     private Object advise(Object bean, String beanName) {
@@ -69,6 +104,6 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
     private boolean hasEligibleTarget(Object proxy) {
         return AopUtils.isJdkDynamicProxy(proxy)
                 && !(proxy instanceof AopInfrastructureBean)
-                && isEligible(AopUtils.getTargetClass(proxy));
+                && isEligible(BeanMethods.classOf(proxy));
     }
 }

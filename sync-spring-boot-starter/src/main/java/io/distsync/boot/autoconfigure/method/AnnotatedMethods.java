@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.method;
 
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -77,7 +78,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
      * @throws InvalidSyncMethodException if a method is invalid
      */
     void check(Object proxy) {
-        Class<?> beanType = AopUtils.getTargetClass(proxy);
+        Class<?> beanType = BeanMethods.classOf(proxy);
         Set<Method> annotated = MethodIntrospector.selectMethods(
                         beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation)
                 .keySet();

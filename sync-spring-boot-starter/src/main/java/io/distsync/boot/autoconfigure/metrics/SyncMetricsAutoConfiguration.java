@@ -5,7 +5,6 @@ import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.boot.internal.restore.LossStatusSection;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.SyncLocks;
@@ -13,7 +12,6 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -39,13 +37,13 @@ public final class SyncMetricsAutoConfiguration {
             MeterRegistry registry,
             ObjectProvider<SyncService> service,
             ObjectProvider<ActiveService> active,
-            BeanFactory beans,
+            ObjectProvider<SyncRegistry> registries,
             TimeSource time,
             SyncProperties properties) {
         int maxTopics = properties.metrics().maxTopics();
         return new MicrometerSyncMetrics(
                 registry,
-                new ServiceMeters(registry, new UsedRecipe<>(beans, SyncRegistry.class), maxTopics),
+                new ServiceMeters(registry, registries, maxTopics),
                 () -> ActiveService.of(active, service.getObject()),
                 time,
                 maxTopics);
@@ -53,8 +51,7 @@ public final class SyncMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(HoldMetrics.class)
-    MicrometerHoldMetrics syncLockMetrics(MeterRegistry registry, BeanFactory beans) {
-        var locks = new UsedRecipe<>(beans, SyncLocks.class);
+    MicrometerHoldMetrics syncLockMetrics(MeterRegistry registry, ObjectProvider<SyncLocks> locks) {
         return new MicrometerHoldMetrics(
                 registry,
                 MicrometerHoldMetrics.Recipe.LOCKS,
@@ -64,8 +61,7 @@ public final class SyncMetricsAutoConfiguration {
     /** This bean is injected only by name. An unqualified {@link HoldMetrics} bean applies to locks. */
     @Bean(defaultCandidate = false)
     @ConditionalOnMissingBean(name = "syncSemaphoreMetrics")
-    MicrometerHoldMetrics syncSemaphoreMetrics(MeterRegistry registry, BeanFactory beans) {
-        var semaphores = new UsedRecipe<>(beans, SyncSemaphores.class);
+    MicrometerHoldMetrics syncSemaphoreMetrics(MeterRegistry registry, ObjectProvider<SyncSemaphores> semaphores) {
         return new MicrometerHoldMetrics(
                 registry,
                 MicrometerHoldMetrics.Recipe.SEMAPHORES,
@@ -80,8 +76,8 @@ public final class SyncMetricsAutoConfiguration {
     }
 
     @Bean
-    RegistrationMeters syncRegistrationMeters(BeanFactory beans) {
-        return new RegistrationMeters(new UsedRecipe<>(beans, SyncRegistry.class));
+    RegistrationMeters syncRegistrationMeters(ObjectProvider<SyncRegistry> registries) {
+        return new RegistrationMeters(registries);
     }
 
     /** These meters need the service, so they are bound separately, after all beans are created. */

@@ -9,11 +9,11 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.ProcessName;
-import io.distsync.boot.internal.UsedRecipe;
 import io.distsync.boot.internal.annotation.AnnotationPostProcessor;
 import io.distsync.boot.internal.annotation.AnnotationSupport;
 import io.distsync.boot.internal.annotation.MethodAdvice;
 import io.distsync.boot.internal.method.AnnotationCheck;
+import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.boot.internal.method.Ownership;
 import io.distsync.shard.SyncShards;
@@ -23,7 +23,6 @@ import java.util.Objects;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -47,7 +46,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncShardsProperties.class)
 @Import({AnnotationPostProcessor.class, MissedCalls.class})
-@Lazy
 public final class SyncShardsAutoConfiguration {
 
     @Bean
@@ -80,8 +78,7 @@ public final class SyncShardsAutoConfiguration {
     /** A child context shares the groups of its parent, because two members would divide the process's shards. */
     @Bean
     @ConditionalOnMissingBean
-    @Lazy(false)
-    static ManagedGroups syncManagedShardGroups(
+    ManagedGroups syncManagedShardGroups(
             ObjectProvider<SyncShards> shards, SyncShardsProperties properties, BeanFactory beans) {
         return new ManagedGroups(shards, properties, beans);
     }
@@ -94,11 +91,12 @@ public final class SyncShardsAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(ShardSection.GroupDescriptor.class)
-    ShardSection syncShardSection(BeanFactory beans) {
-        return new ShardSection(new UsedRecipe<>(beans, SyncShards.class));
+    ShardSection syncShardSection(ObjectProvider<SyncShards> shards) {
+        return new ShardSection(shards);
     }
 
     @Bean
+    @Lazy
     ResourceKind syncShardInventory(ActiveService active, ObjectProvider<SyncShards> shards) {
         return shards.getIfUnique(() -> SyncShards.using(active.service())).inventory();
     }
@@ -132,6 +130,7 @@ public final class SyncShardsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @Lazy
     static AnnotationSupport syncShardSupport(
             AnnotatedMethods<EachShard, ShardMethod> methods, ConfigurableBeanFactory beans) {
         return new MethodAdvice<>(
@@ -143,7 +142,7 @@ public final class SyncShardsAutoConfiguration {
     private static MethodInterceptor interceptor(
             AnnotatedMethods<EachShard, ShardMethod> methods, ManagedGroups groups, MissedCalls missedCalls) {
         return call -> {
-            Class<?> beanType = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
+            Class<?> beanType = BeanMethods.classOf(Objects.requireNonNull(call.getThis()));
             String group = methods.of(call.getMethod(), beanType).group();
             return missedCalls.invoke((ProxyMethodInvocation) call, groups.shardsOf(group));
         };

@@ -6,11 +6,12 @@ import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.MethodAnnotations;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
@@ -23,10 +24,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 
-/** Passes each bean to the {@link AnnotationSupport} of the annotations on its methods. An unused annotation creates no bean. */
+/** Passes each bean to the {@link AnnotationSupport} of the annotations on its methods. */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class AnnotationPostProcessor
-        implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
+        implements SmartInstantiationAwareBeanPostProcessor,
+                SmartInitializingSingleton,
+                Ordered,
+                AopInfrastructureBean {
 
     /** A leadership check encloses the lock, and the loop over the shards encloses both. */
     private static final List<Route> ROUTES = List.of(
@@ -37,6 +41,7 @@ public final class AnnotationPostProcessor
             new Route("syncListenerSupport", List.of(SyncListener.class)));
 
     private final ConfigurableBeanFactory beans;
+    private final EarlyProxies earlyProxies;
     private volatile boolean started;
 
     private record Route(String beanName, List<Class<? extends Annotation>> annotations) {
@@ -53,18 +58,40 @@ public final class AnnotationPostProcessor
         }
     }
 
-    AnnotationPostProcessor(ConfigurableBeanFactory beans) {
+    AnnotationPostProcessor(ConfigurableBeanFactory beans, EarlyProxies earlyProxies) {
         this.beans = beans;
+        this.earlyProxies = earlyProxies;
+    }
+
+    @Override
+    public boolean postProcessAfterInstantiation(Object bean, String beanName) {
+        if (beans.isCurrentlyInCreation(beanName) && !supportOfBean(bean).isEmpty()) {
+            earlyProxies.instantiated(bean, beanName);
+        }
+        return true;
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String beanName) {
+        Object advised = advise(bean, beanName);
+        earlyProxies.exposed(advised, beanName);
+        return advised;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
+        Object early = earlyProxies.resume(bean, beanName);
+        Object advised = early == null ? advise(bean, beanName) : early;
+        if (started) {
+            supportOfBean(bean).forEach(AnnotationPostProcessor::createRecipeForLateBean);
+        }
+        return advised;
+    }
+
+    private Object advise(Object bean, String beanName) {
         Object advised = bean;
         for (AnnotationSupport support : supportOfBean(bean)) {
             advised = support.advise(advised, beanName);
-            if (started) {
-                createRecipeForLateBean(support);
-            }
         }
         return advised;
     }
@@ -106,6 +133,12 @@ public final class AnnotationPostProcessor
         return AnnotatedMethodPostProcessor.LOCKS;
     }
 
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static EarlyProxies syncEarlyProxies() {
+        return new EarlyProxies();
+    }
+
     /** Spring calls a post-processor at only one position. This callback has no order, so it follows those that add advice. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -123,7 +156,7 @@ public final class AnnotationPostProcessor
 
     /** The class of a JDK proxy lacks the annotations of its target. */
     private List<AnnotationSupport> supportOfBean(Object bean) {
-        return supportOf(bean.getClass(), AopUtils.getTargetClass(bean), AopProxyUtils.ultimateTargetClass(bean));
+        return supportOf(bean.getClass(), AopUtils.getTargetClass(bean), BeanMethods.classOf(bean));
     }
 
     private List<AnnotationSupport> supportOf(Class<?>... types) {

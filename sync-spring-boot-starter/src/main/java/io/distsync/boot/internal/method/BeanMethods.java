@@ -4,11 +4,13 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.DecoratingProxy;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -47,12 +49,24 @@ public final class BeanMethods {
                 : Map.of();
     }
 
+    /** Returns the class of a bean behind all its proxies. */
+    public static Class<?> classOf(Object bean) {
+        // An opaque JDK proxy reveals its target only as the decorated class. Without a target, that is the class of
+        // its configuration.
+        if (!(bean instanceof Advised)
+                && bean instanceof DecoratingProxy opaque
+                && !Advised.class.isAssignableFrom(opaque.getDecoratedClass())) {
+            return opaque.getDecoratedClass();
+        }
+        return AopProxyUtils.ultimateTargetClass(bean);
+    }
+
     private static @Nullable Class<?> targetClass(ConfigurableListableBeanFactory beans, String beanName) {
         String scopedTarget = ScopedProxyUtils.getTargetBeanName(beanName);
         String definition = beans.containsBeanDefinition(scopedTarget) ? scopedTarget : beanName;
         Object singleton = beans.getSingleton(definition);
         return singleton == null || singleton instanceof FactoryBean
                 ? AutoProxyUtils.determineTargetClass(beans, definition)
-                : AopProxyUtils.ultimateTargetClass(singleton);
+                : classOf(singleton);
     }
 }

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.aopalliance.intercept.MethodInvocation;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -85,7 +84,7 @@ public final class CallerTransaction {
                 return false;
             }
             TransactionAttribute attribute = ATTRIBUTES.getTransactionAttribute(
-                    call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
+                    call.getMethod(), BeanMethods.classOf(Objects.requireNonNull(call.getThis())));
             return attribute == null
                     || (attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
                             && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_NOT_SUPPORTED);

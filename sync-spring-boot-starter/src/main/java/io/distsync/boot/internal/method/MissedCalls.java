@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -28,7 +27,6 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * During the startup period, a call is made up for each arriving part that the method has not run for yet. Cron calls
  * are not made up, because the previous owner was called at the same time.
  */
-@Lazy
 public final class MissedCalls implements SchedulingConfigurer {
 
     /** Covers a rolling restart. Parts that arrive later wait for the next regular call. */
@@ -73,7 +71,7 @@ public final class MissedCalls implements SchedulingConfigurer {
     }
 
     private @Nullable ScheduledJob newJob(BeanMethod key, ProxyMethodInvocation call, Parts parts) {
-        Method method = AopUtils.getMostSpecificMethod(key.method(), AopUtils.getTargetClass(key.bean()));
+        Method method = AopUtils.getMostSpecificMethod(key.method(), BeanMethods.classOf(key.bean()));
         Set<Scheduled> schedules =
                 AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
         if (schedules.isEmpty() || schedules.stream().anyMatch(it -> !it.cron().isEmpty())) {
