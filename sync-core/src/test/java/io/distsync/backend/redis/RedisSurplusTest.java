@@ -4,12 +4,12 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.Change;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.kafka.UnavailableBroadcaster;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -187,7 +187,7 @@ class RedisSurplusTest extends RedisTestCase {
     void outboxKeepsItsShare() {
         server.call("CONFIG", "SET", "maxmemory", "60mb");
         try (RedisSyncBackend backend =
-                frozenBackend(true).broadcaster(new Outage()).build()) {
+                frozenBackend(true).broadcaster(new UnavailableBroadcaster()).build()) {
             BulkWriter writer = new BulkWriter(backend, "t").retaining(256, 0);
             writer.write(160, 128, 900, 128);
             assertThat(writer.logged()).isGreaterThan(2_000);
@@ -199,22 +199,6 @@ class RedisSurplusTest extends RedisTestCase {
             assertThat(server.call("ZCARD", "outbox:saved")).isEqualTo(158L);
             assertThat(backend.outbox().lost()).isZero();
         }
-    }
-
-    private static final class Outage implements Broadcaster {
-
-        @Override
-        public boolean isAble() {
-            return false;
-        }
-
-        @Override
-        public boolean brings(String topic) {
-            return false;
-        }
-
-        @Override
-        public void broadcast(String topic, List<Change> commit) {}
     }
 
     private static BulkWriter afterAnExpiry(SyncBackend backend) {
