@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the scripts for the inventory, backups, restores and removals (ADR 0011). */
 final class RedisStoreAdmin implements StoreAdmin {
 
+    /** The reply of {@code purge.lua} after it has saved only some of the unsent commits. */
+    private static final long PURGE_UNFINISHED = 2;
+
     /** Redis copies each field that a scan visits, and half of the fields of a state are payloads. */
     private static final int MAX_FIELDS_PER_STEP = 256;
 
@@ -149,7 +152,10 @@ final class RedisStoreAdmin implements StoreAdmin {
                         server -> server.run(Kind.PURGE, names.keys(topic), arguments)
                                 .thenApply(reply -> {
                                     Replies.requireKind("P", topic, reply);
-                                    return Replies.number(reply, 1) == 1;
-                                })));
+                                    return Replies.number(reply, 1);
+                                })))
+                .thenCompose(outcome -> outcome == PURGE_UNFINISHED
+                        ? purge(topic, head, idleMillis)
+                        : CompletableFuture.completedFuture(outcome == 1));
     }
 }

@@ -49,6 +49,12 @@ public final class BulkWriter {
         return this;
     }
 
+    /** Sets the idle time of the later commits. */
+    BulkWriter idleAfter(long millis) {
+        options = options.withIdleMillis(millis);
+        return this;
+    }
+
     /** Puts values under the keys from 0 to {@code keys - 1} in rotation, and returns the head. */
     public Version write(int commits, int changesEach, int bytes, int keys) {
         Payload value = Payload.ofBytes(("\"" + "x".repeat(bytes - 2) + "\"").getBytes(StandardCharsets.UTF_8));

@@ -33,7 +33,7 @@ class RedisScriptWorkTest extends RedisTestCase {
             IntStream.range(0, 200).mapToObj(i -> String.valueOf(199 - i)).toList();
 
     /** After each read of keys, this script also rewrites the first {@code test:changing} entries, as a fast writer would. */
-    private static final String COUNTING = """
+    static final String COUNTING = """
             local real, bytes = redis, 0
             local function count(reply)
               if type(reply) == 'string' then bytes = bytes + #reply end
@@ -142,7 +142,7 @@ class RedisScriptWorkTest extends RedisTestCase {
                 .containsOnly(VALUE + calls - 1);
     }
 
-    private static long mostBytes() {
+    static long mostBytes() {
         return Long.parseLong(String.valueOf(server.call("GET", "test:most")));
     }
 }
