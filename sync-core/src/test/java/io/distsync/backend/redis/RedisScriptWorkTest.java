@@ -4,11 +4,17 @@ import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
 import io.distsync.backend.Entry;
 import io.distsync.backend.History;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
 import io.distsync.backend.Turns;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
@@ -140,6 +146,28 @@ class RedisScriptWorkTest extends RedisTestCase {
         assertThat(entries.subList(0, changing))
                 .map(entry -> entry.payload().bytes().length)
                 .containsOnly(VALUE + calls - 1);
+    }
+
+    @Test
+    @DisplayName("F64: a commit to a queue stops reading its selection after a page")
+    void selectionOfAQueueCommit() {
+        LeaseRule lease = LeaseRule.fixed(Duration.ofHours(1));
+        BulkWriter queue = new BulkWriter(backend, "queue");
+        for (int i = 0; i < 63; i++) {
+            queue.commit(List.of(new Mutation.PutSequential("q/", Payload.ofBytes(new byte[2 * VALUE]), lease)));
+        }
+
+        CommitResult result = answer(backend.commit(new Commit(
+                "queue",
+                new RequestId(1, 1),
+                answer(backend.read("queue", Selection.none())).head(),
+                List.of(),
+                List.of(new Mutation.PutSequential("q/", Payload.ofInteger(1), lease)),
+                Selection.last("q/", 64),
+                TopicOptions.defaults())));
+
+        assertThat(((CommitResult.Committed) result).selected().entries()).hasSize(22);
+        assertThat(mostBytes()).isLessThan(7 << 20);
     }
 
     static long mostBytes() {

@@ -167,10 +167,16 @@ if not empty and range ~= '' then
       fields[2 * found - 1], fields[2 * found] = 'v' .. name, 'p' .. name
     end
   end
-  local entries = found > 0 and redis.call('HMGET', kv, unpack(fields))
+  local entries
   for i = 1, found do
-    local version, leased, lease = match(entries[2 * i - 1] or '', '^(%S+)( ?%d*) ?(.*)$')
-    local content = entries[2 * i]
+    local n = (i - 1) % 16 * 2 + 1
+    if bytes > 4194304 then
+      break
+    elseif n == 1 then -- reads 16 entries at a time, because large payloads may end the page early
+      entries = redis.call('HMGET', kv, unpack(fields, 2 * i - 1, 2 * math.min(i + 15, found)))
+    end
+    local version, leased, lease = match(entries[n] or '', '^(%S+)( ?%d*) ?(.*)$')
+    local content = entries[n + 1]
     if not version or leased ~= '' and not earliest[2] then
       return {'G'}
     end
