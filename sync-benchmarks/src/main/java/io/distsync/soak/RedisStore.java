@@ -105,8 +105,7 @@ final class RedisStore implements Store {
     private static boolean isExpected(String key) {
         Matcher topic = TOPIC.matcher(key);
         if (!topic.find()) {
-            return Set.of("due", "keys:surplus", "expiring", "floor", "slots", "outbox")
-                    .contains(key);
+            return Set.of("due", "expiring", "floor", "slots", "outbox").contains(key);
         }
         return key.startsWith("lease:")
                 ? Names.LONG_LEASE_TOPICS.contains(topic.group(1))

@@ -13,9 +13,11 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.kafka.UnavailableBroadcaster;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -28,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests backends whose user has restricted permissions. */
 @ServerTest
 class RedisAclTest extends DurableRedisTestCase {
+
+    /** The keys and the commands that release 0.4.0 needs for topics. This list must not grow. */
+    private static final String RELEASED_PERMISSIONS = """
+            ~shop:kv:{*} ~shop:kv:{*}:wait ~shop:stream:{*} ~shop:req:{*} ~shop:old:{*} ~shop:lease:{*} ~shop:keys:{*}
+            ~shop:turns:{*} ~shop:due ~shop:expiring ~shop:floor ~shop:slots ~shop:outbox ~shop:outbox:saved
+            ~shop:outbox:records &shop:* +ping +info +time +eval +evalsha +subscribe +unsubscribe +publish +pubsub
+            +exists +type +unlink +rename +pexpire +get +set +strlen +hget +hmget +hset +hsetnx +hdel +xadd +xlen
+            +xrange +xrevrange +xtrim +zadd +zcard +zscore +zrem +zrange +zrangebylex +zrevrangebylex +zrangebyscore
+            +zremrangebyrank""";
 
     @ParameterizedTest
     @ValueSource(strings = {"xadd", "hset", "unlink", "rename", "zadd", "set", "xtrim", "publish", "pubsub"})
@@ -72,6 +84,46 @@ class RedisAclTest extends DurableRedisTestCase {
 
         assertThat(reading.orElseThrow()).isBetween(before, Instant.now());
         assertThat(server.call("DBSIZE")).isEqualTo(0L);
+    }
+
+    @ParameterizedTest(name = "with an outbox: {0}")
+    @ValueSource(booleans = {false, true})
+    void userWithExactlyTheReleasedPermissionsKeepsAndTrimsASurplus(boolean hasOutbox) {
+        assumeRedis7();
+
+        String saved = as(
+                builder -> hasOutbox ? builder.broadcaster(new UnavailableBroadcaster()) : builder,
+                other -> {
+                    BulkWriter writer = new BulkWriter(other, "t");
+                    writer.write(8, 250, 300, 250);
+                    assertThat(writer.logged()).isEqualTo(2_000);
+
+                    server.call("HSET", "shop:kv:{t}", "large", "1:1 ");
+                    server.call("ZADD", "shop:keys:{#surplus}", "1", "t");
+
+                    eventually().untilAsserted(() -> assertThat(writer.logged()).isEqualTo(1_000));
+                    return String.valueOf(server.call("ZCARD", "shop:outbox:saved"));
+                },
+                RELEASED_PERMISSIONS.split("\\s+"));
+
+        assertThat(saved).isEqualTo(hasOutbox ? "4" : "0");
+    }
+
+    @Test
+    void userWithExactlyTheReleasedPermissionsFreesSavedCommits() {
+        assumeRedis7();
+        as(
+                builder -> builder.broadcaster(new UnavailableBroadcaster()),
+                other -> new BulkWriter(other, "t").retaining(256, 0).write(80, 64, 500, 64),
+                RELEASED_PERMISSIONS.split("\\s+"));
+        assertThat(savedBytes()).isGreaterThan(2 << 20);
+
+        long remaining = as(
+                builder -> builder.broadcaster(new UnavailableBroadcaster()).outboxLimit(1 << 20),
+                other -> eventually().until(RedisAclTest::savedBytes, bytes -> bytes <= 1 << 20),
+                RELEASED_PERMISSIONS.split("\\s+"));
+
+        assertThat(remaining).isGreaterThan(1_000_000);
     }
 
     /** Some managed servers permit TIME only in scripts. An ACL rule cannot express that, so this test counts commands. */
@@ -141,6 +193,16 @@ class RedisAclTest extends DurableRedisTestCase {
         }
     }
 
+    /** On older servers, each release checks its permissions on further keys. */
+    private static void assumeRedis7() {
+        Machine.assume(
+                !String.valueOf(server.call("INFO", "server")).contains("redis_version:6."), "Redis is older than 7.0");
+    }
+
+    private static long savedBytes() {
+        return Long.parseLong(String.valueOf(server.call("HGET", "shop:outbox:records", "bytes")));
+    }
+
     private static CommitResult commitAs(String... permissions) {
         Commit commit = Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
         return as(other -> answer(other.commit(commit)), permissions);
@@ -148,6 +210,11 @@ class RedisAclTest extends DurableRedisTestCase {
 
     /** Applies the action to a backend with the prefix {@code shop:} whose user has the given permissions. */
     private static <R> R as(Function<SyncBackend, R> action, String... permissions) {
+        return as(UnaryOperator.identity(), action, permissions);
+    }
+
+    private static <R> R as(
+            UnaryOperator<RedisSyncBackend.Builder> settings, Function<SyncBackend, R> action, String... permissions) {
         List<String> user = new ArrayList<>(List.of("ACL", "SETUSER", "shop", "on", ">secret", "resetchannels"));
         user.addAll(List.of(permissions));
         server.call(user.toArray(String[]::new));
@@ -156,8 +223,9 @@ class RedisAclTest extends DurableRedisTestCase {
                 .withPort(server.port())
                 .withAuthentication("shop", "secret".toCharArray())
                 .build();
-        try (SyncBackend other =
-                RedisSyncBackend.builder(driver, uri).prefix("shop:").build()) {
+        try (SyncBackend other = settings.apply(
+                        RedisSyncBackend.builder(driver, uri).prefix("shop:"))
+                .build()) {
             return action.apply(other);
         } finally {
             server.call("ACL", "DELUSER", "shop");

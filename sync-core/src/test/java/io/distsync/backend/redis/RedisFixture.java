@@ -154,7 +154,7 @@ public class RedisFixture implements BackendFixture {
                         .isEqualTo(0L));
         eventually()
                 .pollDelay(Duration.ZERO)
-                .until(() -> Objects.equals(server.call("ZCOUNT", "keys:surplus", "0", now), 0L));
+                .until(() -> Objects.equals(server.call("ZCOUNT", "keys:{#surplus}", "0", now), 0L));
     }
 
     @Override

@@ -50,7 +50,7 @@ class RedisSurplusTest extends RedisTestCase {
     @DisplayName("F62: all changes of an import arrive, and then leave the log without a write")
     void importArrives() {
         BulkWriter.assertImportArrives(store);
-        assertThat(server.call("EXISTS", "keys:surplus")).isEqualTo(0L);
+        assertThat(server.call("EXISTS", "keys:{#surplus}")).isEqualTo(0L);
         assertThat((List<?>) server.call("HMGET", "kv:{import}", "large", "surplus"))
                 .containsOnlyNulls();
     }
@@ -62,7 +62,7 @@ class RedisSurplusTest extends RedisTestCase {
             BulkWriter writer = new BulkWriter(backend, "t").retaining(256, 0);
             Version head = writer.write(16, 64, 300, 256);
             assertThat(writer.logged()).isEqualTo(256);
-            assertThat(server.call("EXISTS", "keys:surplus")).isEqualTo(0L);
+            assertThat(server.call("EXISTS", "keys:{#surplus}")).isEqualTo(0L);
 
             writer.write(1, 128, 1_000, 256);
             for (int i = 0; i < 4; i++) {
@@ -170,10 +170,10 @@ class RedisSurplusTest extends RedisTestCase {
     void indexSurvivesDamage() {
         try (SyncBackend backend = store.open()) {
             new BulkWriter(backend, "lost").write(8, 250, 300, 250);
-            assertThat(server.call("EXISTS", "keys:surplus")).isEqualTo(1L);
+            assertThat(server.call("EXISTS", "keys:{#surplus}")).isEqualTo(1L);
             store.loseState("lost");
             store.advance(Duration.ofSeconds(31));
-            assertThat(server.call("SETNX", "keys:surplus", "foreign")).isEqualTo(1L);
+            assertThat(server.call("SETNX", "keys:{#surplus}", "foreign")).isEqualTo(1L);
 
             BulkWriter writer = new BulkWriter(backend, "t");
             writer.write(8, 250, 300, 250);
@@ -193,7 +193,7 @@ class RedisSurplusTest extends RedisTestCase {
             assertThat(writer.logged()).isGreaterThan(2_000);
 
             server.call("HSET", "kv:{t}", "large", "1:1 ");
-            server.call("ZADD", "keys:surplus", "1", "t");
+            server.call("ZADD", "keys:{#surplus}", "1", "t");
 
             eventually().untilAsserted(() -> assertThat(writer.logged()).isEqualTo(256));
             assertThat(server.call("ZCARD", "outbox:saved")).isEqualTo(158L);

@@ -156,7 +156,7 @@ class RedisSweepTest extends RedisTestCase {
                 .text();
         String postponement = String.valueOf(POSTPONEMENT.toMillis());
         return Objects.requireNonNull(
-                server.call("EVAL", script, "3", "expiring", "due", "keys:surplus", "2", postponement));
+                server.call("EVAL", script, "3", "expiring", "due", "keys:{#surplus}", "2", postponement));
     }
 
     // ----------------------------------------------------------------------------------------------------------------

@@ -169,7 +169,7 @@ final class ProgramRun implements AutoCloseable {
     /** Omits the surplus of the logs, which ends after 30 seconds and yields to other data (F63). */
     private long redisMemory() {
         String surplus =
-                "local key = redis.call('KEYS', '*keys:surplus')[1] return -(key and redis.call('ZSCORE', key, ' ') or 0)";
+                "local key = redis.call('KEYS', '*keys:{#surplus}')[1] return -(key and redis.call('ZSCORE', key, ' ') or 0)";
         long surplusBytes = Long.parseLong(String.valueOf(redis.call("EVAL", surplus, "0")));
         String info = String.valueOf(redis.call("INFO", "memory"));
         return Long.parseLong(info.replaceFirst("(?s).*\\bused_memory:(\\d+).*", "$1")) - surplusBytes;

@@ -44,9 +44,9 @@ need('stream:{a}', {'XLEN'}, {'XADD', 'none', 'f', 'v'}, {'XRANGE', '-', '+'}, {
 need('req:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'HDEL', 'f'}, {'RENAME', ARGV[1] .. 'old:{a}' .. suffix})
 need('old:{a}', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'}, {'UNLINK'})
 need('floor', {'GET'}, {'SET', 'v', 'none'}, {'STRLEN'})
-local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring', 'keys:surplus'}
+local sorted = {'lease:{a}', 'keys:{a}', 'due', 'expiring'}
 if ARGV[5] == 'yes' then
-  sorted[6], sorted[7] = 'outbox', 'outbox:saved'
+  sorted[5], sorted[6] = 'outbox', 'outbox:saved'
   need('outbox:records', {'HMGET', 'f'}, {'HSET', 'f', 'v', 'odd'})
   need('outbox', {'ZREMRANGEBYRANK', '0', '0'})
 end

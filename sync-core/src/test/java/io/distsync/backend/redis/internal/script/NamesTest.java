@@ -58,8 +58,9 @@ class NamesTest {
                 assertThat(shared).hasSize(14);
             } else {
                 assertThat(shared)
-                        .allMatch(name -> name.matches(
-                                "shop:(due|keys:surplus|expiring|floor|outbox(:saved|:records)?):\\{[0-9a-z]+}"));
+                        .allMatch(
+                                name -> name.matches(
+                                        "shop:((due|expiring|floor|outbox(:saved|:records)?):\\{|keys:\\{#surplus:bfvr:)[0-9a-z]+}"));
             }
         });
     }
