@@ -9,8 +9,11 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
@@ -20,6 +23,7 @@ import io.distsync.backend.faults.ObservedTurns;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.redis.BulkWriter;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -32,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -177,6 +182,28 @@ class RedisReleaseTest extends ReleaseConformance {
                 .untilAsserted(() -> assertThat(current.deliveredChanges("loaded"))
                         .extracting(Contents.LoggedChange::version)
                         .containsExactly(head, next));
+    }
+
+    /** The releases before 0.3.0 do not store their retention. */
+    @Test
+    void expiriesKeepARetentionThatThePublishedNodeHasRaised() {
+        List<String> seats = IntStream.range(0, 128).mapToObj(i -> "seat-" + i).toList();
+        TopicOptions raised = TopicOptions.defaults().withRetention(TopicOptions.Retention.changes(5_000));
+        try (SyncBackend backend = servers.openDirect()) {
+            BulkWriter writer = new BulkWriter(backend, "raised").retaining(256, 0);
+            writer.commit(seats.stream()
+                    .map(seat -> Mutation.add(seat, 1, LeaseRule.fixed(Duration.ofHours(1))))
+                    .toList());
+            for (int i = 0; i < 10; i++) {
+                published.commit("raised", 2_000 + i, published.head("raised"), 64, raised);
+            }
+
+            seats.forEach(seat -> ((Servers) servers).redis().call("ZADD", "lease:{raised}", "1", seat));
+            assertThat(answer(backend.read("raised", Selection.keys(seats))).entries())
+                    .isEmpty();
+
+            assertThat(writer.logged()).isEqualTo(128 + 640 + 128);
+        }
     }
 
     private static String replicationId(RedisServer redis) {

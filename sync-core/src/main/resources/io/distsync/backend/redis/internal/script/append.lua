@@ -26,7 +26,7 @@ local find, format, match, sub, unpack = string.find, string.format, string.matc
 
 local stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. sumKey, 'p' .. sumKey, 'retention')
 local head, sumVersion = stored[1], stored[3]
-local horizon, generation = match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ %d+ 0 %d$')
+local horizon, generation, longestTtl = match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ (%d+) 0 %d$')
 if not head or not horizon or not sumVersion or find(sumVersion, ' ') or not match(stored[4] or '', '^%d+$') then
   return {'G'} -- the topic has another incarnation or an idle time, or the sum is missing, leased or malformed
 elseif stored[5] ~= ARGV[6] then
@@ -83,5 +83,6 @@ end
 redis.call('ZADD', names, '0', sequential, unpack(members))
 redis.call('HSET', kv, 'head', version, 'v' .. sumKey, version, 'p' .. sumKey, sumList,
   'v' .. sequential, format(versionFormat, revision + puts + 1, puts), 'p' .. sequential, ARGV[8], unpack(state))
+-- @include confirm
 -- @include finish
 return {'C', version, head, replaced, sumList}

@@ -293,6 +293,7 @@ if effective > 0 then
     redis.call('HSET', S.kv, 'retention', retention)
     S.retention = retention
   end
+  S.isConfirmed = true
 end
 if next(fences) then
   for name, token in pairs(fences) do

@@ -77,6 +77,7 @@ end
 -- The request memory starts at the head, and the next commit opens an epoch.
 S.head, S.horizon = head, match(head, '^%d+%-[1-9]%d*') or '0-0'
 S.incarnation, S.idle, S.infoChanged = 'none', last and tonumber(ARGV[4]) or 0, true
+S.isConfirmed = true
 save(true)
 if last then
   redis.call('HSET', S.young, '', string.rep('-', 65)) -- commit.lua explains this field

@@ -76,7 +76,7 @@ if plainLock and operations == 'W' and empty and ARGV[10] == longestTtl then
   -- @include append
   redis.call('ZADD', KEYS[5], due, key)
   redis.call('ZADD', KEYS[6], '0', key)
-  redis.call('HSET', kv, 'head', version, 'used', time,
+  redis.call('HSET', kv, 'head', version, 'used', time, 'confirmed', version,
     'v' .. key, version .. ' ' .. longestTtl .. ' ' .. ARGV[11], 'p' .. key, ARGV[9])
   redis.call('ZADD', KEYS[8], due, ARGV[1])
   redis.call('ZADD', KEYS[7], due, ARGV[1])
@@ -95,7 +95,7 @@ if plainLock and operations == 'D' and earliest[1] == ARGV[9] and not earliest[3
   local key, due = ARGV[9], now + idle
   local replaced, body1, body2, body3 = ARGV[10], '\146', cmsgpack.pack(key), '\160'
   -- @include append
-  redis.call('HSET', kv, 'head', version, 'used', time)
+  redis.call('HSET', kv, 'head', version, 'used', time, 'confirmed', version)
   redis.call('HDEL', kv, 'v' .. key, 'p' .. key)
   redis.call('ZREM', KEYS[5], key)
   redis.call('ZREM', KEYS[6], key)
@@ -223,6 +223,9 @@ if puts > 0 then
   end
   redis.call('ZADD', KEYS[5], unpack(leases))
   redis.call('ZADD', KEYS[6], unpack(names))
+end
+if longestTtl ~= '0' then
+  state[4 * puts + 1], state[4 * puts + 2] = 'confirmed', version
 end
 if idle == '0' then
   redis.call('HSET', kv, 'head', version, unpack(state))
