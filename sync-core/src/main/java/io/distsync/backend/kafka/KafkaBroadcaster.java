@@ -139,8 +139,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
         }
         BrokerHeartbeat heartbeat = new BrokerHeartbeat(admin, settings.heartbeat(), scheduler, time, startedAt);
         KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, heartbeat, this::ready);
-        Publisher publisher =
-                new Publisher(producer, clients::producer, kafkaTopics, heartbeat, outbox, scheduler, time);
+        Publisher publisher = new Publisher(producer, clients::producer, kafkaTopics, heartbeat, outbox, scheduler);
         RecordFeed feed =
                 new RecordFeed(clients::consumer, admin, kafkaTopics, outbox, scheduler, clients.maxRecordBytes());
         Components made = new Components(admin, heartbeat, kafkaTopics, publisher, feed);

@@ -303,8 +303,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                     target -> {});
             targets.start();
             targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
-            Publisher publisher =
-                    new Publisher(producer, () -> producer, targets, heartbeat, redisOnly.outbox(), time, time);
+            Publisher publisher = new Publisher(producer, () -> producer, targets, heartbeat, redisOnly.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
             test.run(publisher, producer, redisOnly.outbox(), time);

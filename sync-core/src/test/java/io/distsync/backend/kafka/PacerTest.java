@@ -14,17 +14,28 @@ import org.junit.jupiter.api.Test;
 class PacerTest {
 
     private final VirtualTime time = new VirtualTime();
-    private final Pacer pacer = new Pacer(time, time);
+    private final Pacer pacer = new Pacer(time, this::inFlight);
     private final List<Integer> sent = new CopyOnWriteArrayList<>();
     private int submitted;
+    private int acknowledged;
 
     @Test
-    void rareSendsRunAtOnceWithoutATimer() {
-        for (int window = 0; window < 10; window++) {
+    void sendsRunAtOnceAtAnyRateWhileTheBrokersKeepUp() {
+        for (int i = 0; i < 100; i++) {
             submit(FREQUENT - 1);
 
             assertThat(sent).hasSize(submitted);
             assertThat(time.pendingTasks()).isZero();
+            acknowledged = submitted;
+        }
+    }
+
+    @Test
+    void loneSendRunsAtOnceBehindAnyBacklog() {
+        for (int window = 0; window < 10; window++) {
+            submit(1);
+
+            assertThat(sent).hasSize(submitted);
             time.advance(WINDOW);
         }
     }
@@ -46,6 +57,7 @@ class PacerTest {
     void quietWindowEndsThePacing() {
         submit(2 * FREQUENT - 1);
         time.advance(WINDOW);
+        acknowledged = submitted;
 
         submit(1);
 
@@ -90,5 +102,9 @@ class PacerTest {
             int number = submitted++;
             pacer.execute(() -> sent.add(number));
         }
+    }
+
+    private int inFlight() {
+        return submitted - acknowledged;
     }
 }
