@@ -54,7 +54,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private static final String DECIDED = "test:decided";
     private static final int STEPS = 2_000;
 
-    /** This selection is too large for the fast script. The general script reads it and expires ended leases. */
+    /** The fast script cannot select the empty key. The general script reads it and expires ended leases. */
     private static final Selection EVERYTHING = Selection.first("", 1_000);
 
     private final List<Version> heads = new ArrayList<>(List.of(Version.ABSENT));
@@ -344,6 +344,8 @@ class RedisCommonScriptsTest extends RedisTestCase {
             case 2 -> new Range("", null, limit, random.nextBoolean() ? Order.ASCENDING : Order.DESCENDING);
             case 3 -> Selection.first("q/", limit);
             case 4, 5, 6 -> Selection.none();
+            case 7 ->
+                new Range("", random.nextBoolean() ? "" : "q", random.nextBoolean() ? limit : 1_000, Order.ASCENDING);
             default -> Selection.last(random.nextBoolean() ? "q" : "q/", limit);
         };
     }

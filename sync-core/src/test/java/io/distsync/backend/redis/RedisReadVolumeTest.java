@@ -27,6 +27,7 @@ import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -75,6 +76,24 @@ class RedisReadVolumeTest extends RedisTestCase {
         opened.add(() -> server.call("CONFIG", "SET", "maxmemory-clients", "0"));
         link.bandwidth(80_000_000);
         assertFirstReadsAreRight(300, Duration.ofSeconds(5));
+    }
+
+    @Test
+    void laterPageOfAMapNeedsOneCommandForSixteenEntries() {
+        writer.map(MAP).commit(commit -> IntStream.range(0, 256).forEach(i -> commit.put("k" + i, "value")));
+        server.call("CONFIG", "RESETSTAT");
+
+        assertThat(writer.map(MAP)
+                        .read(new Selection.Range("", "a", 1_000, Selection.Order.ASCENDING))
+                        .entries())
+                .hasSize(256);
+
+        assertThat(Pattern.compile("cmdstat_hm?get:calls=(\\d+)")
+                        .matcher(String.valueOf(server.call("INFO", "commandstats")))
+                        .results()
+                        .mapToInt(calls -> Integer.parseInt(calls.group(1)))
+                        .sum())
+                .isBetween(16, 24);
     }
 
     private void assertFirstReadsAreRight(int views, Duration timeout) {
