@@ -127,11 +127,7 @@ final class CommitGroups {
         }
 
         private void sendAlone() {
-            try {
-                workers.pool().resubmit(deadline, alone);
-            } catch (OutOfMemoryError e) { // the call is queued, and the other members still need their outcomes
-                log.debug("The pool could not start a thread", e);
-            }
+            workers.pool().resubmit(deadline, alone);
         }
     }
 }
