@@ -352,3 +352,13 @@ BEGIN
                 FROM accepted)
         SELECT i::integer - 1, epoch, revision, link, previous_link, replaced, '{}'::bigint[] FROM accepted;
 END $$;
+
+-- Returns its argument, and makes the transaction compress with lz4 if the server has it. A commit compresses a large value
+-- twice while it holds the head: for the entry and for the log.
+CREATE OR REPLACE FUNCTION sync_with_lz4(p_topic text) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_catalog.set_config('default_toast_compression', 'lz4', true);
+    RETURN p_topic;
+EXCEPTION WHEN invalid_parameter_value OR undefined_object OR insufficient_privilege OR feature_not_supported THEN
+    RETURN p_topic;
+END $$;

@@ -58,6 +58,32 @@ BEGIN
     END IF;
 END $$;
 
+-- Reads a range as sync_read does. If all its entries are small and alive, they come in the payload of one row: for each entry the
+-- version, and then the key, the payload and the lease, each after its length.
+-- The result is no sync_reply, because the restore of an earlier dump must be able to drop that type.
+CREATE OR REPLACE FUNCTION sync_read_packed(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer)
+RETURNS TABLE (tag text, index integer, epoch bigint, revision bigint, link bigint, key bytea, payload bytea, lease bytea)
+LANGUAGE plpgsql STABLE AS $$
+#variable_conflict use_column
+DECLARE
+    v_high bytea := coalesce(p_high, decode(repeat('ff', 2049), 'hex'));
+    v_now  bigint := sync_now();
+    v_all  boolean;
+BEGIN
+    IF p_keys IS NULL AND p_limit > 0 AND NOT sync_has_events(p_topic) THEN
+        SELECT bool_and(fits), 'packed', string_agg(int8send(epoch) || int8send(revision) || int8send(link) || int4send(length(key)) || key
+                || int4send(length(payload)) || payload || coalesce(int4send(length(lease)) || lease, int4send(0)), '') FILTER (WHERE fits)
+            INTO v_all, tag, payload
+            FROM (SELECT *, octet_length(payload) <= 4000 AND (deadline IS NULL OR deadline > v_now) AS fits FROM sync_entry
+                WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY key LIMIT p_limit) e;
+    END IF;
+    RETURN QUERY SELECT tag, index, epoch, revision, link, key, payload, lease
+        FROM sync_read(p_topic, CASE WHEN v_all THEN '{}' ELSE p_keys END, p_low, p_high, p_limit);
+    IF v_all AND FOUND THEN
+        RETURN NEXT;
+    END IF;
+END $$;
+
 -- Expires the overdue entries of a selection, and returns the others. The caller holds the head.
 CREATE OR REPLACE FUNCTION sync_select_live(head sync_topic, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer, p_now bigint)
 RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$

@@ -23,19 +23,31 @@ final class PostgresCommit {
             (SELECT CASE WHEN revision = 0 AND %1$s.sync_now() - ? BETWEEN 0 AND ? THEN epoch ELSE 0 END
                 FROM %1$s.sync_expire_and_read(?, '{}', NULL, NULL, 0, false, ?))""";
 
+    /** PostgreSQL compresses no smaller row. */
+    private static final int MIN_COMPRESSED_BYTES = 2_000;
+
+    private record Statements(String general, String update, String dated) {
+
+        static Statements of(String schema, String topic, UnaryOperator<String> statement) {
+            String call = "SELECT * FROM " + schema + ".sync_commit";
+            return new Statements(
+                    statement.apply(call + "(" + topic + ", ?".repeat(27) + ")"),
+                    statement.apply(call + "_update(" + topic + ", ?".repeat(16) + ")"),
+                    statement.apply(call + "(" + topic + ", ?, ?, ?, " + EPOCH_OF_NEW_TOPIC.formatted(schema)
+                            + ", ?".repeat(23) + ")"));
+        }
+    }
+
     private final PostgresDialect dialect;
-    private final String general;
-    private final String update;
-    private final String dated;
+    private final Statements plain;
+    private final Statements withLz4;
 
     /** The operator builds the statement around the call. */
     PostgresCommit(PostgresDialect dialect, UnaryOperator<String> statement) {
         this.dialect = dialect;
-        this.general = statement.apply(dialect.callOf("sync_commit", 28));
-        this.update = statement.apply(dialect.callOf("sync_commit_update", 17));
         String schema = PostgresSchema.quote(dialect.schema());
-        this.dated = statement.apply("SELECT * FROM " + schema + ".sync_commit(?, ?, ?, ?, "
-                + EPOCH_OF_NEW_TOPIC.formatted(schema) + ", ?".repeat(23) + ")");
+        this.plain = Statements.of(schema, "?", statement);
+        this.withLz4 = dialect.layout() < 4 ? plain : Statements.of(schema, schema + ".sync_with_lz4(?)", statement);
     }
 
     /** Runs the statement. The binder supplies the arguments that follow the call. */
@@ -55,11 +67,13 @@ final class PostgresCommit {
                         .text(topic)
                         .millis(locking.timeout())
                 : arguments -> arguments.bigint(commit.known().epoch());
+        // The setting would also apply to the application's tables in a joined transaction.
+        Statements sql = locking.joined() || commit.payloadBytes() < MIN_COMPRESSED_BYTES ? plain : withLz4;
         Set<String> contended = new HashSet<>();
         try {
             return dialect.call(
                     connection,
-                    fast ? update : isDated ? dated : general,
+                    fast ? sql.update() : isDated ? sql.dated() : sql.general(),
                     locking,
                     arguments -> rest.bind(
                             fast

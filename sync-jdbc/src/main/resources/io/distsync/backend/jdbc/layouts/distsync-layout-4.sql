@@ -37,6 +37,16 @@ END $$;
 
 -- Start of the functions that are generated from sync-jdbc/src/main/sql.
 
+-- Returns its argument, and makes the transaction compress with lz4 if the server has it. A commit compresses a large value
+-- twice while it holds the head: for the entry and for the log.
+CREATE OR REPLACE FUNCTION sync_with_lz4(p_topic text) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_catalog.set_config('default_toast_compression', 'lz4', true);
+    RETURN p_topic;
+EXCEPTION WHEN invalid_parameter_value OR undefined_object OR insufficient_privilege OR feature_not_supported THEN
+    RETURN p_topic;
+END $$;
+
 -- Returns the approximate size of a logged commit.
 CREATE OR REPLACE FUNCTION sync_log_bytes(p_payload_bytes integer, p_kinds text, p_keys bytea[], p_headers bytea)
 RETURNS bigint LANGUAGE sql STABLE AS $$
@@ -255,6 +265,32 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Reads a range as sync_read does. If all its entries are small and alive, they come in the payload of one row: for each entry the
+-- version, and then the key, the payload and the lease, each after its length.
+-- The result is no sync_reply, because the restore of an earlier dump must be able to drop that type.
+CREATE OR REPLACE FUNCTION sync_read_packed(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer)
+RETURNS TABLE (tag text, index integer, epoch bigint, revision bigint, link bigint, key bytea, payload bytea, lease bytea)
+LANGUAGE plpgsql STABLE AS $$
+#variable_conflict use_column
+DECLARE
+    v_high bytea := coalesce(p_high, decode(repeat('ff', 2049), 'hex'));
+    v_now  bigint := sync_now();
+    v_all  boolean;
+BEGIN
+    IF p_keys IS NULL AND p_limit > 0 AND NOT sync_has_events(p_topic) THEN
+        SELECT bool_and(fits), 'packed', string_agg(int8send(epoch) || int8send(revision) || int8send(link) || int4send(length(key)) || key
+                || int4send(length(payload)) || payload || coalesce(int4send(length(lease)) || lease, int4send(0)), '') FILTER (WHERE fits)
+            INTO v_all, tag, payload
+            FROM (SELECT *, octet_length(payload) <= 4000 AND (deadline IS NULL OR deadline > v_now) AS fits FROM sync_entry
+                WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY key LIMIT p_limit) e;
+    END IF;
+    RETURN QUERY SELECT tag, index, epoch, revision, link, key, payload, lease
+        FROM sync_read(p_topic, CASE WHEN v_all THEN '{}' ELSE p_keys END, p_low, p_high, p_limit);
+    IF v_all AND FOUND THEN
+        RETURN NEXT;
+    END IF;
+END $$;
+
 -- Makes empty tables usable. A store can continue without its log, but not without a part of its state. Staged rows cannot
 -- outlive their streams.
 CREATE OR REPLACE FUNCTION sync_initialize() RETURNS void LANGUAGE plpgsql AS $$
@@ -294,7 +330,8 @@ BEGIN
             model.proowner, coalesce(model.proacl, acldefault('f', model.proowner))
         FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_proc model USING (pronamespace)
         WHERE model.proname = 'sync_commit' AND model.pronargs = 28 AND p.oid = ANY (ARRAY[
-            'sync_log_bytes(integer, text, bytea[], bytea)']::regprocedure[])
+            'sync_log_bytes(integer, text, bytea[], bytea)', 'sync_read_packed(text, bytea[], bytea, bytea, integer)',
+            'sync_with_lz4(text)']::regprocedure[])
     LOOP
         IF added.owner <> added.wanted_owner THEN
             EXECUTE format('ALTER %s OWNER TO %s', added.name, added.wanted_owner::regrole);
@@ -316,9 +353,10 @@ DO $$
 DECLARE
     v_name text;
 BEGIN
-    FOREACH v_name IN ARRAY ARRAY['sync_heartbeat', 'sync_initialize', 'sync_sweep'] LOOP
+    FOREACH v_name IN ARRAY ARRAY['sync_heartbeat', 'sync_initialize', 'sync_read_packed', 'sync_sweep'] LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
     END LOOP;
     EXECUTE format('ALTER FUNCTION %I.sync_heartbeat SET lock_timeout = 500', current_schema());
+    EXECUTE format('ALTER FUNCTION %I.sync_read_packed SET lock_timeout = 500', current_schema());
 END $$;

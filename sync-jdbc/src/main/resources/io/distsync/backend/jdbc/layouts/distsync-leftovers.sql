@@ -74,6 +74,7 @@ BEGIN
         @.sync_raise_epoch(bigint, integer),
         @.sync_random_link(),
         @.sync_read(text, bytea[], bytea, bytea, integer),
+        @.sync_read_packed(text, bytea[], bytea, bytea, integer),
         @.sync_read_staged(text, bytea[], bytea[], bytea, bytea, integer),
         @.sync_release_entries(text, bytea[], boolean),
         @.sync_renew(text[], bytea[], bytea[], integer),
@@ -95,6 +96,7 @@ BEGIN
         @.sync_sweep_places(),
         @.sync_try_streams(text, bytea[]),
         @.sync_use_turn(text, bigint, bytea[], boolean),
-        @.sync_wait_key(text, text);
+        @.sync_wait_key(text, text),
+        @.sync_with_lz4(text);
         DROP TYPE @.sync_reply', '@', quote_ident(current_schema()));
 END $$;
