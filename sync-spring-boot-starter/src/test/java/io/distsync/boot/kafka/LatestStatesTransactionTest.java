@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.h2.Driver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.RecordInterceptor;
@@ -68,7 +69,7 @@ class LatestStatesTransactionTest {
 
     private Database database;
 
-    static class Database extends DriverManagerDataSource {
+    static class Database extends SimpleDriverDataSource {
 
         final Set<String> keys = ConcurrentHashMap.newKeySet();
         final Set<String> keysInTransactions = ConcurrentHashMap.newKeySet();
@@ -76,7 +77,7 @@ class LatestStatesTransactionTest {
         volatile @Nullable RuntimeException failure = new IllegalStateException("the database is down");
 
         Database() {
-            super("jdbc:h2:mem:");
+            super(new Driver(), "jdbc:h2:mem:");
         }
 
         @Override

@@ -20,6 +20,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.h2.Driver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,7 +47,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -196,7 +197,7 @@ class SyncCacheAutoConfigurationTest {
     @ParameterizedTest
     @CsvSource({"true,", "false, new"})
     void rollbackDiscardsAPutOnlyIfTheCacheIsTransactionAware(boolean aware, @Nullable String expected) {
-        var transactions = new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        var transactions = new DataSourceTransactionManager(new SimpleDriverDataSource(new Driver(), "jdbc:h2:mem:"));
         enabled.withPropertyValues("sync.cache.transaction-aware=" + aware).run(context -> {
             Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
             cache.put("tea", "old");

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.h2.Driver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -106,7 +107,8 @@ class MissedCallsTest {
                     .withBean(ThreadPoolTaskSchedulerCustomizer.class, () -> it -> it.setErrorHandler(failures::add))
                     .withBean(
                             DataSourceTransactionManager.class,
-                            () -> new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
+                            () -> new DataSourceTransactionManager(
+                                    new SimpleDriverDataSource(new Driver(), "jdbc:h2:mem:")))
                     .withBean(job)
                     .run(context -> {
                         drainScheduler(context);
