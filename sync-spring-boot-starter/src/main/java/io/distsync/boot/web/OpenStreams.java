@@ -1,5 +1,6 @@
 package io.distsync.boot.web;
 
+import io.distsync.boot.web.Logins.Login;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.read.ViewReader;
@@ -7,6 +8,7 @@ import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +40,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
 
     private final Function<Object, byte[]> json;
     private final Duration keepAlive;
+    private final @Nullable Duration maxAge;
     private final Scheduler timer;
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
@@ -45,17 +48,20 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     private volatile boolean running;
     private volatile boolean stopped;
 
-    OpenStreams(Function<Object, byte[]> json, Duration keepAlive, Scheduler timer) {
+    OpenStreams(Function<Object, byte[]> json, Duration keepAlive, @Nullable Duration maxAge, Scheduler timer) {
         this.json = json;
         this.keepAlive = keepAlive;
+        this.maxAge = maxAge;
         this.timer = timer;
     }
 
     /** Opens the view of a stream. The caller must start or end the result. */
-    Stream open(SyncStream<?> source, @Nullable String lastEventId) {
+    Stream open(SyncStream<?> source, @Nullable String lastEventId, List<Login> admittedBy) {
         ViewReader<?> reader = source.source().readers().get();
         return new Stream(
-                reader, new StreamProtocol(source, reader, lastEventId, json, cause -> logFailure(source, cause)));
+                reader,
+                new StreamProtocol(source, reader, lastEventId, json, cause -> logFailure(source, cause)),
+                admittedBy);
     }
 
     private void logFailure(SyncStream<?> source, Throwable cause) {
@@ -108,13 +114,17 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
 
         private final ViewReader<?> reader;
         private final StreamProtocol protocol;
+        private final List<Login> admittedBy;
+        private final Runnable onLogout = this::expire;
+        private volatile Scheduler.Cancellable expiry = () -> {};
         private volatile @Nullable Connection connection;
         private volatile boolean keepAliveDue;
         private volatile boolean ended;
 
-        private Stream(ViewReader<?> reader, StreamProtocol protocol) {
+        private Stream(ViewReader<?> reader, StreamProtocol protocol, List<Login> admittedBy) {
             this.reader = reader;
             this.protocol = protocol;
+            this.admittedBy = admittedBy;
         }
 
         /** A stream that starts during the shutdown ends at once. An error status would keep the browser from reconnecting. */
@@ -124,6 +134,10 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
             if (ticking.compareAndSet(false, true)) {
                 timer.schedule(OpenStreams.this::tick, keepAlive);
             }
+            if (maxAge != null) {
+                expiry = timer.schedule(this::expire, maxAge);
+            }
+            admittedBy.forEach(login -> login.addListener(onLogout));
             reader.start(() -> step(target));
             if (stopped || ended) {
                 end();
@@ -142,6 +156,12 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
 
         private void requestKeepAlive() {
             keepAliveDue = true;
+            reader.wake();
+        }
+
+        /** Leaves the response to the next step, because neither the timer nor a logout may wait for a write. */
+        private void expire() {
+            ended = true;
             reader.wake();
         }
 
@@ -169,6 +189,8 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
                 log.debug("Lost the connection of a stream", e);
             }
             ended = true;
+            expiry.cancel();
+            admittedBy.forEach(login -> login.removeListener(onLogout));
             reader.close();
             open.remove(this);
             target.close();
@@ -181,7 +203,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
                 protocol.keepAlive();
             }
             byte[] piece = protocol.next();
-            if (piece != null && piece.length > 0) {
+            if (piece != null && piece.length > 0 && !ended) {
                 target.write(piece);
             }
             return piece != null;

@@ -74,7 +74,8 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
         return Flux.from(body).singleOrEmpty().flatMap(source -> {
             OpenStreams.HEADERS.forEach(response.getHeaders()::set);
             Sinks.Empty<Void> ended = Sinks.empty();
-            Flux<byte[]> pieces = Flux.create(sink -> start(streams.open(source, lastEventId), sink, ended));
+            Flux<byte[]> pieces = Flux.create(sink -> start(
+                    streams.open(source, lastEventId, ReactiveLogouts.loginsOf(sink.contextView())), sink, ended));
             return response.writeAndFlushWith(pieces.map(
                             piece -> Mono.just(response.bufferFactory().wrap(piece))))
                     .or(ended.asMono()

@@ -68,7 +68,8 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
             OpenStreams.HEADERS.forEach(response::setHeader);
             return;
         }
-        OpenStreams.Stream stream = streams.open(source, request.getHeader(OpenStreams.LAST_EVENT_ID));
+        OpenStreams.Stream stream =
+                streams.open(source, request.getHeader(OpenStreams.LAST_EVENT_ID), ServletLogouts.loginsOf(request));
         try {
             ShallowEtagHeaderFilter.disableContentCaching(request);
             ServletConnection connection = new ServletConnection(stream, request.startAsync(request, response));

@@ -8,9 +8,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.security.authentication.event.LogoutSuccessEvent;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import tools.jackson.databind.json.JsonMapper;
@@ -22,15 +24,23 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @AutoConfiguration
 @ConditionalOnWebApplication
-@EnableConfigurationProperties(SyncStreamProperties.class)
+@EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamAgeProperties.class})
 public final class SyncStreamAutoConfiguration {
 
+    /** Depends on no other bean, because a server creates the filters early and hides the cause of their failures. */
     @Bean
-    OpenStreams syncStreams(ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties) {
+    Logins syncLogins() {
+        return new Logins();
+    }
+
+    @Bean
+    OpenStreams syncStreams(
+            ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties, SyncStreamAgeProperties age) {
         Supplier<JsonMapper> mapper = SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
         return new OpenStreams(
                 value -> mapper.get().writeValueAsBytes(value),
                 properties.keepAlive(),
+                age.maxAge(),
                 Scheduler.threaded("distsync-streams"));
     }
 
@@ -43,11 +53,31 @@ public final class SyncStreamAutoConfiguration {
         ServletStreams syncServletStreams(OpenStreams streams) {
             return new ServletStreams(streams);
         }
+
+        @Bean
+        ServletLogouts syncServletLogouts(Logins logins) {
+            return new ServletLogouts(logins);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LogoutSuccessEvent.class)
+    static class SecurityConfiguration {
+
+        @Bean
+        ApplicationListener<LogoutSuccessEvent> syncUserLogouts(Logins logins) {
+            return event -> logins.ofUser(event.getAuthentication().getName()).end();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     static class ReactiveConfiguration {
+
+        @Bean
+        ReactiveLogouts syncReactiveLogouts(Logins logins) {
+            return new ReactiveLogouts(logins);
+        }
 
         /** A {@code CodecCustomizer} would also reach clients, and would miss an application with {@code @EnableWebFlux}. */
         @Bean
