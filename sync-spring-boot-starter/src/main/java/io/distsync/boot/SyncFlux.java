@@ -12,7 +12,13 @@ import java.util.List;
 import reactor.adapter.JdkFlowAdapter;
 import reactor.core.publisher.Flux;
 
-/** Exposes events and the changes of states and maps as Reactor streams. The application must depend on {@code reactor-core}. */
+/**
+ * Exposes events and the changes of states and maps as Reactor streams. The application must depend on {@code reactor-core}.
+ *
+ * <p>If a controller returns one of these streams, an open response delays a graceful shutdown by {@code
+ * spring.lifecycle.timeout-per-shutdown-phase}. Return a {@link io.distsync.boot.web.SyncStream} for a state or a map instead, which
+ * ends when the shutdown begins.
+ */
 public final class SyncFlux {
 
     private SyncFlux() {}

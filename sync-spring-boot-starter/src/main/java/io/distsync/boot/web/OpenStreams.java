@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,6 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     /** One faulty value fails the streams of all browsers, again and again. */
     private static final Duration QUIET_AFTER_FAILURE = Duration.ofSeconds(10);
 
-    private final Function<Object, byte[]> json;
     private final Duration keepAlive;
     private final @Nullable Duration maxAge;
     private final Scheduler timer;
@@ -48,20 +48,19 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     private volatile boolean running;
     private volatile boolean stopped;
 
-    OpenStreams(Function<Object, byte[]> json, Duration keepAlive, @Nullable Duration maxAge, Scheduler timer) {
-        this.json = json;
+    OpenStreams(Duration keepAlive, @Nullable Duration maxAge, Scheduler timer) {
         this.keepAlive = keepAlive;
         this.maxAge = maxAge;
         this.timer = timer;
     }
 
     /** Opens the view of a stream. The caller must start or end the result. */
-    Stream open(SyncStream<?> source, @Nullable String lastEventId, List<Login> admittedBy) {
+    Stream open(
+            SyncStream<?> source, @Nullable String lastEventId, Function<Object, byte[]> json, List<Login> admittedBy) {
         ViewReader<?> reader = source.source().readers().get();
+        Consumer<Throwable> onFailure = cause -> logFailure(source, cause);
         return new Stream(
-                reader,
-                new StreamProtocol(source, reader, lastEventId, json, cause -> logFailure(source, cause)),
-                admittedBy);
+                reader, new StreamProtocol(source, reader, lastEventId, json, onFailure), onFailure, admittedBy);
     }
 
     private void logFailure(SyncStream<?> source, Throwable cause) {
@@ -74,6 +73,12 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
         } else {
             log.debug("A stream of topic '{}' failed", topic, cause);
         }
+    }
+
+    static IllegalStateException heldBack(List<Class<?>> wrappers) {
+        return new IllegalStateException(
+                "A filter holds back the events of a SyncStream. Exclude the stream from the filters that wrap the response in "
+                        + wrappers);
     }
 
     int size() {
@@ -114,6 +119,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
 
         private final ViewReader<?> reader;
         private final StreamProtocol protocol;
+        private final Consumer<Throwable> onFailure;
         private final List<Login> admittedBy;
         private final Runnable onLogout = this::expire;
         private volatile Scheduler.Cancellable expiry = () -> {};
@@ -121,9 +127,11 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
         private volatile boolean keepAliveDue;
         private volatile boolean ended;
 
-        private Stream(ViewReader<?> reader, StreamProtocol protocol, List<Login> admittedBy) {
+        private Stream(
+                ViewReader<?> reader, StreamProtocol protocol, Consumer<Throwable> onFailure, List<Login> admittedBy) {
             this.reader = reader;
             this.protocol = protocol;
+            this.onFailure = onFailure;
             this.admittedBy = admittedBy;
         }
 
@@ -142,6 +150,11 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
             if (stopped || ended) {
                 end();
             }
+        }
+
+        /** Reports a fault of the application that breaks the connection. */
+        void report(Throwable cause) {
+            onFailure.accept(cause);
         }
 
         /** Releases the view of a stream that cannot start. */

@@ -1,8 +1,10 @@
 package io.distsync.boot.web;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ResolvableType;
@@ -18,6 +20,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.ContextView;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the {@link SyncStream} that a controller or a handler function of WebFlux returns as a body. */
 final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
@@ -25,10 +29,17 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
     /** The time that a browser has to take the last bytes of a stream that has ended. */
     private static final Duration LAST_WRITE = Duration.ofSeconds(1);
 
-    private final OpenStreams streams;
+    /** The time that the filters have to pass the first bytes on. */
+    private static final Duration FIRST_WRITE = Duration.ofSeconds(5);
 
-    ReactiveStreams(OpenStreams streams) {
+    private final OpenStreams streams;
+    private final Supplier<List<HttpMessageWriter<?>>> writers;
+    private final Supplier<JsonMapper> mapper;
+
+    ReactiveStreams(OpenStreams streams, Supplier<List<HttpMessageWriter<?>>> writers, Supplier<JsonMapper> mapper) {
         this.streams = streams;
+        this.writers = writers;
+        this.mapper = mapper;
     }
 
     @Override
@@ -54,7 +65,7 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
             @Nullable MediaType mediaType,
             ReactiveHttpOutputMessage message,
             Map<String, Object> hints) {
-        return write(body, null, message);
+        return write(body, new ReactiveJson.Call(type, type, null, (ServerHttpResponse) message, hints));
     }
 
     @Override
@@ -66,22 +77,43 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
             ServerHttpRequest request,
             ServerHttpResponse response,
             Map<String, Object> hints) {
-        return write(body, request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID), response);
+        return write(body, new ReactiveJson.Call(actualType, elementType, request, response, hints));
     }
 
-    private Mono<Void> write(
-            Publisher<? extends SyncStream<?>> body, @Nullable String lastEventId, ReactiveHttpOutputMessage response) {
+    private Mono<Void> write(Publisher<? extends SyncStream<?>> body, ReactiveJson.Call call) {
+        ServerHttpResponse response = call.response();
         return Flux.from(body).singleOrEmpty().flatMap(source -> {
             OpenStreams.HEADERS.forEach(response.getHeaders()::set);
+            Sinks.Empty<Void> begun = Sinks.empty();
             Sinks.Empty<Void> ended = Sinks.empty();
-            Flux<byte[]> pieces = Flux.create(sink -> start(
-                    streams.open(source, lastEventId, ReactiveLogouts.loginsOf(sink.contextView())), sink, ended));
-            return response.writeAndFlushWith(pieces.map(
-                            piece -> Mono.just(response.bufferFactory().wrap(piece))))
-                    .or(ended.asMono()
-                            .then(Mono.delay(LAST_WRITE))
-                            .then(Mono.fromRunnable(() -> disconnect(response))));
+            Flux<byte[]> pieces = Flux.<byte[]>create(
+                            sink -> start(open(source, call, sink.contextView()), sink, ended))
+                    .doOnNext(piece -> begun.tryEmitEmpty());
+            return Mono.firstWithSignal(
+                    response.writeAndFlushWith(pieces.map(
+                            piece -> Mono.just(response.bufferFactory().wrap(piece)))),
+                    begun.asMono().then(Mono.delay(FIRST_WRITE)).then(Mono.defer(() -> failUnlessCommitted(response))),
+                    ended.asMono().then(Mono.delay(LAST_WRITE)).then(Mono.fromRunnable(() -> disconnect(response))));
         });
+    }
+
+    private OpenStreams.Stream open(SyncStream<?> source, ReactiveJson.Call call, ContextView context) {
+        ServerHttpRequest request = call.request();
+        return streams.open(
+                source,
+                request == null ? null : request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID),
+                new ReactiveJson(writers.get(), call, context, mapper),
+                ReactiveLogouts.loginsOf(context));
+    }
+
+    private static Mono<Void> failUnlessCommitted(ServerHttpResponse response) {
+        List<Class<?>> decorators = new ArrayList<>();
+        ServerHttpResponse layer = response;
+        while (layer instanceof ServerHttpResponseDecorator decorator) {
+            decorators.add(decorator.getClass());
+            layer = decorator.getDelegate();
+        }
+        return layer.isCommitted() ? Mono.never() : Mono.error(OpenStreams.heldBack(decorators));
     }
 
     /** Reactor Netty would wait for a stalled browser even after the handler has completed. */

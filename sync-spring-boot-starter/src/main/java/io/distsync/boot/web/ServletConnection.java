@@ -3,7 +3,6 @@ package io.distsync.boot.web;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
-import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,7 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
 
     private final OpenStreams.Stream stream;
     private final AsyncContext async;
-    private final ServletOutputStream out;
+    private final ServletOutput out;
     private final ReentrantLock writing = new ReentrantLock();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -34,18 +33,16 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
 
     private boolean unflushed;
 
-    ServletConnection(OpenStreams.Stream stream, AsyncContext async) throws IOException {
+    ServletConnection(OpenStreams.Stream stream, AsyncContext async, ServletOutput out) {
         this.stream = stream;
         this.async = async;
-        this.out = async.getResponse().getOutputStream();
+        this.out = out;
     }
 
     void start() {
         async.setTimeout(0);
         async.addListener(this);
-        try {
-            out.setWriteListener(this);
-        } catch (UnsupportedOperationException ofMockMvc) {
+        if (!out.setWriteListener(this)) {
             writable = true;
         }
         stream.start(this);
@@ -55,13 +52,13 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     public boolean isReady() throws IOException {
         writing.lock();
         try {
-            if (!writable || closed.get() || !out.isReady()) {
+            if (!writable || closed.get() || !out.container().isReady()) {
                 return false;
             }
             if (unflushed) {
                 unflushed = false;
-                out.flush();
-                return out.isReady();
+                out.events().flush();
+                return out.container().isReady();
             }
             return true;
         } finally {
@@ -75,9 +72,15 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
         writing.lock();
         try {
             if (!closed.get()) {
-                out.write(piece);
+                out.events().write(piece);
                 unflushed = true;
             }
+        } catch (IllegalStateException e) {
+            if (out.isFiltered() && !closed.get()) {
+                stream.report(new IllegalStateException(
+                        "A filter does not support non-blocking output. Exclude the stream from it", e));
+            }
+            throw e;
         } finally {
             writing.unlock();
         }

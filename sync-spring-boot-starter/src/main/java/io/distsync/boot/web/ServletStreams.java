@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpMethod;
@@ -15,6 +16,7 @@ import org.springframework.web.method.support.AsyncHandlerMethodReturnValueHandl
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sends the {@link SyncStream} that a controller of Spring MVC returns, also as the body of a {@link ResponseEntity}.
@@ -26,9 +28,11 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturnValueHandler {
 
     private final OpenStreams streams;
+    private final Supplier<JsonMapper> mapper;
 
-    ServletStreams(OpenStreams streams) {
+    ServletStreams(OpenStreams streams, Supplier<JsonMapper> mapper) {
         this.streams = streams;
+        this.mapper = mapper;
     }
 
     @Override
@@ -68,13 +72,16 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
             OpenStreams.HEADERS.forEach(response::setHeader);
             return;
         }
-        OpenStreams.Stream stream =
-                streams.open(source, request.getHeader(OpenStreams.LAST_EVENT_ID), ServletLogouts.loginsOf(request));
+        OpenStreams.Stream stream = streams.open(
+                source,
+                request.getHeader(OpenStreams.LAST_EVENT_ID),
+                new ServletJson(type, request, response, mapper),
+                ServletLogouts.loginsOf(request));
         try {
             ShallowEtagHeaderFilter.disableContentCaching(request);
-            ServletConnection connection = new ServletConnection(stream, request.startAsync(request, response));
             OpenStreams.HEADERS.forEach(response::setHeader);
-            connection.start();
+            ServletOutput output = ServletOutput.of(response);
+            new ServletConnection(stream, request.startAsync(request, response), output).start();
         } catch (IOException | RuntimeException e) {
             stream.abandon();
             throw e;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The browser receives the current contents, and then one message for each commit. After a lost connection it resumes on any
- * node. If the log cannot continue its last event, it receives new contents that replace the old. The application's JSON mapper
- * writes the values.
+ * node. If the log cannot continue its last event, it receives new contents that replace the old. A value has the same JSON
+ * as in a plain response of the controller method, also with {@code @JsonView}. A logout on this node ends the stream.
  *
  * <p>A stream is an immutable description that holds no resources, so it can serve any number of requests. Its functions run on the
  * service's threads, without the request and its security context. They should capture the user in the controller, and return the
@@ -103,7 +103,10 @@ public final class SyncStream<T> {
                 true);
     }
 
-    /** Returns a stream that sends the result of the function in place of each value. The result must not be {@code null}. */
+    /**
+     * Returns a stream that sends the result of the function in place of each value. The result must not be {@code null}. A {@code
+     * ResponseBodyAdvice} does not apply to the values of a stream, so use this method to remove the fields that an advice hides.
+     */
     public <R> SyncStream<R> map(Function<? super T, ? extends R> function) {
         Objects.requireNonNull(function, "function");
         return new SyncStream<>(

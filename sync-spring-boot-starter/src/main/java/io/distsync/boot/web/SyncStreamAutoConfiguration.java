@@ -1,6 +1,7 @@
 package io.distsync.boot.web;
 
 import io.distsync.time.Scheduler;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -34,14 +35,23 @@ public final class SyncStreamAutoConfiguration {
     }
 
     @Bean
-    OpenStreams syncStreams(
-            ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties, SyncStreamAgeProperties age) {
-        Supplier<JsonMapper> mapper = SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
-        return new OpenStreams(
-                value -> mapper.get().writeValueAsBytes(value),
-                properties.keepAlive(),
-                age.maxAge(),
-                Scheduler.threaded("distsync-streams"));
+    OpenStreams syncStreams(SyncStreamProperties properties, SyncStreamAgeProperties age) {
+        return new OpenStreams(properties.keepAlive(), age.maxAge(), Scheduler.threaded("distsync-streams"));
+    }
+
+    private static Supplier<JsonMapper> mapper(ObjectProvider<JsonMapper> mappers) {
+        return SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetersConfiguration {
+
+        @Bean
+        MeterBinder syncStreamMeters(OpenStreams streams) {
+            return registry ->
+                    StreamMeter.OPEN.gauge(streams, OpenStreams::size).register(registry);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -50,8 +60,13 @@ public final class SyncStreamAutoConfiguration {
     static class ServletConfiguration {
 
         @Bean
-        ServletStreams syncServletStreams(OpenStreams streams) {
-            return new ServletStreams(streams);
+        ServletStreams syncServletStreams(OpenStreams streams, ObjectProvider<JsonMapper> mappers) {
+            return new ServletStreams(streams, mapper(mappers));
+        }
+
+        @Bean
+        static ServletStreamsInstaller syncServletStreamsInstaller(ObjectProvider<ServletStreams> streams) {
+            return new ServletStreamsInstaller(streams);
         }
 
         @Bean
@@ -81,12 +96,17 @@ public final class SyncStreamAutoConfiguration {
 
         /** A {@code CodecCustomizer} would also reach clients, and would miss an application with {@code @EnableWebFlux}. */
         @Bean
-        static BeanPostProcessor syncReactiveStreams(ObjectProvider<OpenStreams> streams) {
+        static BeanPostProcessor syncReactiveStreams(
+                ObjectProvider<OpenStreams> streams, ObjectProvider<JsonMapper> mappers) {
             return new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
                     if (bean instanceof ServerCodecConfigurer codecs) {
-                        codecs.customCodecs().register(new ReactiveStreams(streams.getObject()));
+                        codecs.customCodecs()
+                                .register(new ReactiveStreams(
+                                        streams.getObject(),
+                                        SingletonSupplier.of(codecs::getWriters),
+                                        mapper(mappers)));
                     }
                     return bean;
                 }

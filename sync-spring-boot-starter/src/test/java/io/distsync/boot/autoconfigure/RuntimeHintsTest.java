@@ -164,8 +164,6 @@ class RuntimeHintsTest {
                         "JobTarget org.springframework.util.ClassUtils.hasMethod",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
-                        // The values of a stream: state types, or types that the application registers.
-                        "SyncStreamAutoConfiguration tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         // Strings, lists and maps.
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsString",

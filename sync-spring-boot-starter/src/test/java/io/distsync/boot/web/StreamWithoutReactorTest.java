@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.get;
 
+import com.fasterxml.jackson.annotation.JsonView;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.testsupport.tier.ServerTest;
@@ -13,6 +14,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -27,11 +29,15 @@ import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 @ServerTest
 class StreamWithoutReactorTest {
 
+    /** Spring itself needs the observations of Micrometer. */
+    private static final Pattern OPTIONAL = Pattern.compile(
+            "projectreactor|reactivestreams|spring-security|micrometer-core|jackson-(core|databind|dataformat-\\w+)-2");
+
     @Test
-    void mockMvcReceivesAStreamOnAClassPathWithoutReactor() throws Exception {
+    void mockMvcReceivesAStreamOnAClassPathWithoutOptionalLibraries() throws Exception {
         List<URL> urls = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (!entry.contains("projectreactor") && !entry.contains("reactivestreams")) {
+            if (!OPTIONAL.matcher(entry).find()) {
                 urls.add(Path.of(entry).toUri().toURL());
             }
         }
@@ -58,6 +64,7 @@ class StreamWithoutReactorTest {
         }
 
         @GetMapping("/motto")
+        @JsonView(Object.class)
         SyncStream<String> motto() {
             return SyncStream.of(service.sync(TOPIC));
         }
@@ -72,7 +79,7 @@ class StreamWithoutReactorTest {
                     .run(context -> {
                         context.getBean(SyncService.class).send(TOPIC, "hello");
                         MockHttpServletResponse response = MockMvcBuilders.webAppContextSetup(context)
-                                .addFilter(new ShallowEtagHeaderFilter())
+                                .addFilters(context.getBean(ServletLogouts.class), new ShallowEtagHeaderFilter())
                                 .build()
                                 .perform(get("/motto"))
                                 .andReturn()

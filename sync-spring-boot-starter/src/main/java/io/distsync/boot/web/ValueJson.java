@@ -1,0 +1,78 @@
+package io.distsync.boot.web;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.core.ResolvableType;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+
+/**
+ * Writes the values of one stream as the controller's plain response would. It selects one of the application's converters or codecs
+ * for each class of values. Not thread-safe.
+ *
+ * @param <W> the type of the converters or codecs
+ */
+abstract class ValueJson<W> implements Function<Object, byte[]> {
+
+    private final List<W> writers;
+    private final ResolvableType declared;
+    private final Map<Class<?>, Function<Object, byte[]>> selected = new HashMap<>(2);
+
+    /** @param declared the declared type of the values */
+    ValueJson(List<W> writers, ResolvableType declared) {
+        this.writers = writers;
+        this.declared = declared;
+    }
+
+    abstract boolean canWrite(W writer, ResolvableType type, Class<?> valueClass, MediaType mediaType);
+
+    abstract List<MediaType> mediaTypes(W writer, Class<?> valueClass);
+
+    abstract Function<Object, byte[]> bind(W writer, ResolvableType type, MediaType mediaType);
+
+    /** Returns a writer on the application's {@code JsonMapper}, for the values whose plain response is not JSON. */
+    abstract W fallback();
+
+    @Override
+    public final byte[] apply(Object value) {
+        return selected.computeIfAbsent(value.getClass(), this::select).apply(value);
+    }
+
+    private Function<Object, byte[]> select(Class<?> valueClass) {
+        ResolvableType type = declared.toClass() == Object.class ? ResolvableType.forClass(valueClass) : declared;
+        if (!CharSequence.class.isAssignableFrom(valueClass) && valueClass != byte[].class) {
+            for (MediaType mediaType : jsonTypes(valueClass)) {
+                for (W writer : writers) {
+                    if (canWrite(writer, type, valueClass, mediaType)) {
+                        return bind(writer, type, mediaType);
+                    }
+                }
+            }
+        }
+        return bind(fallback(), type, MediaType.APPLICATION_JSON);
+    }
+
+    /** A class may have a mapper only for a type such as {@code application/hal+json}. */
+    private List<MediaType> jsonTypes(Class<?> valueClass) {
+        Stream<MediaType> others = writers.stream()
+                .flatMap(writer -> mediaTypes(writer, valueClass).stream())
+                .filter(type -> type.isConcrete() && "json".equals(type.getSubtypeSuffix()));
+        return Stream.concat(Stream.of(MediaType.APPLICATION_JSON), others).toList();
+    }
+
+    /** Server-sent events have no other encoding. */
+    static byte[] inUtf8(ByteArrayOutputStream body, HttpHeaders headers) {
+        MediaType type = headers.getContentType();
+        Charset charset = type == null ? null : type.getCharset();
+        return charset == null || charset.equals(UTF_8)
+                ? body.toByteArray()
+                : body.toString(charset).getBytes(UTF_8);
+    }
+}
