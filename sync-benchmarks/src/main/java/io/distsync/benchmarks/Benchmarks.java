@@ -56,7 +56,8 @@ public final class Benchmarks {
                         RedisFleets.all(new Mode("redis", "Redis", nodes, delay)),
                         PostgresFleets.all(new Mode("postgres", "PostgreSQL", nodes, delay)),
                         RedisFleets.withKafka(new Mode("kafka", "Kafka", nodes, delay)),
-                        RaftFleets.all(new Mode("raft", "Raft", nodes, delay)))
+                        RaftFleets.all(new Mode("raft", "Raft", nodes, delay)),
+                        RedisFleets.libraries(new Mode("libraries", "libraries", nodes, delay)))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,6 +1,12 @@
 package io.distsync.benchmarks.fleet;
 
 import io.distsync.SyncService;
+import io.distsync.benchmarks.keys.HazelcastMap;
+import io.distsync.benchmarks.keys.RedissonMap;
+import io.distsync.benchmarks.keys.ScriptMap;
+import io.distsync.benchmarks.keys.ServiceMap;
+import io.distsync.benchmarks.keys.SharedMap;
+import io.distsync.benchmarks.keys.WatchedKeys;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.state.KafkaStore;
 import io.distsync.benchmarks.state.ScriptStore;
@@ -15,6 +21,9 @@ import java.util.function.Supplier;
 /** The fleets of Redis mode and Kafka mode. */
 public final class RedisFleets {
 
+    private static final Mode.Peer<Supplier<SharedMap>> COMPARE_AND_SET =
+            new Mode.Peer<>("Lua, compare-and-set", ScriptMap.Way.REMEMBERING::start);
+
     private RedisFleets() {}
 
     /** Returns the comparisons of Redis mode in the order of the table. */
@@ -28,6 +37,13 @@ public final class RedisFleets {
                         1,
                         fleet -> ServiceStore.onRedis(fleet).withMaps(),
                         scripts(ScriptStore::readingFields, ScriptStore::publishingFields)),
+                mode.compare(
+                        MapWorkloads.randomKeys(),
+                        3,
+                        RedisFleets::maps,
+                        List.of(
+                                new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start),
+                                COMPARE_AND_SET)),
                 mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
                 mode.compare(Workload.state(), 100, ServiceStore::onRedis, scripts),
                 mode.compare(
@@ -68,6 +84,28 @@ public final class RedisFleets {
                         fleet -> EventStream.store(fleet, KafkaStore.services(fleet)),
                         "GET, script and wait",
                         KafkaStore::waiting));
+    }
+
+    /** Returns the comparisons of Redis mode with other libraries. */
+    public static List<Comparison> libraries(Mode mode) {
+        List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
+                new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing),
+                new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing),
+                new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached),
+                new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start),
+                new Mode.Peer<>("Hazelcast, `IMap.compute`", HazelcastMap::computing),
+                COMPARE_AND_SET,
+                new Mode.Peer<>("Hazelcast, `EntryProcessor`", HazelcastMap::processing),
+                new Mode.Peer<>("Lua, `cjson`", ScriptMap.Way.IN_LUA::start));
+        return List.of(
+                mode.compare(MapWorkloads.singleThread(), 1, RedisFleets::maps, peers),
+                mode.compare(MapWorkloads.hotKey(), 3, RedisFleets::maps, peers),
+                mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, peers),
+                mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers));
+    }
+
+    private static Supplier<SharedMap> maps(Fleet fleet) {
+        return ServiceMap.of(services(fleet));
     }
 
     private static List<Mode.Peer<Store>> scripts(Function<Fleet, Store> reading, Function<Fleet, Store> remembering) {

@@ -183,7 +183,7 @@ public record Workload<T>(String name, String title, Metric metric, BiFunction<F
         return states.get(0);
     }
 
-    private static Trial rate(Fleet fleet, Stream<Runnable> nodes, int threads, LongConsumer verifier) {
+    static Trial rate(Fleet fleet, Stream<Runnable> nodes, int threads, LongConsumer verifier) {
         return Trial.ofRate(
                 nodes.map(fleet.meter()::observe)
                         .flatMap(node -> Collections.nCopies(threads, node).stream())

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures all figures and writes them into the manual and the README of this module. It replaces the text between the
+ * Measures all figures and writes them into the manual and the READMEs. It replaces the text between the
  * comments {@code <!-- NAME -->} and {@code <!-- end of NAME -->} of each page.
  */
 public final class FiguresPage {
@@ -24,7 +24,10 @@ public final class FiguresPage {
     private static final Path SIZING = PAGES.resolve("sizing.md");
     private static final Path FLEETS = Path.of("sync-benchmarks", "README.md");
 
-    /** The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap. */
+    /**
+     * The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap.
+     * The libraries come last, because Hazelcast's member keeps running.
+     */
     public enum Part {
         SIZES,
         MAPS,
@@ -33,7 +36,9 @@ public final class FiguresPage {
         FLEET,
         LOOPBACK,
         OVERLOAD,
-        IDLE;
+        IDLE,
+        KEYS,
+        LIBRARIES;
 
         /** Returns the part with this name on the command line. */
         public static Part named(String name) {
@@ -56,7 +61,6 @@ public final class FiguresPage {
      */
     public FiguresPage(int percent, PrintStream out) {
         Checks.require("the working directory is the root of the repository", Files.isDirectory(PAGES));
-        Row.ALL.forEach(Row::select); // fails at once without etcd
         this.percent = percent;
         this.out = out;
         this.fleets = new FleetRuns(Duration.ofMillis(10L * percent), out);
@@ -64,6 +68,9 @@ public final class FiguresPage {
 
     /** Measures a part, and rewrites its tables and charts. A failed measurement leaves them unchanged. */
     public void write(Part part) throws IOException {
+        if (part == Part.FLEET || part == Part.IDLE || part == Part.LOOPBACK) {
+            Row.ALL.forEach(Row::select); // fails at once without etcd
+        }
         switch (part) {
             case SIZES -> fill(SIZING, "sizes", Footprints.HEADER, Footprints.measure().stream());
             case MAPS -> writeMaps();
@@ -88,7 +95,22 @@ public final class FiguresPage {
                         "idle",
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
+            case KEYS ->
+                fill(
+                        PERFORMANCE,
+                        "keys",
+                        FleetRow.HEADER,
+                        fleets.randomKeys().stream().map(FleetRow::markdown));
+            case LIBRARIES -> writeLibraries();
         }
+    }
+
+    private void writeLibraries() throws IOException {
+        LibraryTable table = fleets.libraries();
+        fill(PERFORMANCE, "libraries", LibraryTable.HEADER, table.medians());
+        fill(PERFORMANCE, "speed-ups", LibraryTable.HEADER, table.speedUps());
+        fill(Path.of("README.md"), "libraries", LibraryTable.HEADER, table.medians());
+        fill(Path.of("README.zh-CN.md"), "libraries", LibraryTable.CHINESE_HEADER, table.medians());
     }
 
     private void writeMaps() throws IOException {

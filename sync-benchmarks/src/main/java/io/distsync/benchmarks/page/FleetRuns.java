@@ -6,6 +6,7 @@ import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.runner.Rounds;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -31,6 +32,8 @@ final class FleetRuns {
     /** The fleets whose server has connections to spare. */
     static final List<String> ROOMY = List.of("postgres-state-600", "postgres-lock-600");
 
+    private static final List<String> RANDOM_KEYS = List.of("redis-keys", "postgres-keys");
+    private static final String LIBRARIES = "libraries-";
     private static final List<Integer> CHART_NODES = List.of(1, 3, 10, 30);
     private static final String POSTGRES_STATE = "postgres-state";
     private static final String POSTGRES_LOCK = "postgres-lock";
@@ -43,6 +46,30 @@ final class FleetRuns {
     FleetRuns(Duration turn, PrintStream out) {
         this.turn = turn;
         this.out = out;
+    }
+
+    /** The random keys come first, because they have enough calls to get the code of each contender compiled. */
+    LibraryTable libraries() {
+        Figures randomKeys = measure(find(LIBRARIES + "keys", 3, DELAY), new Rounds(15, 5, turn));
+        Figures hotKey = measure(find(LIBRARIES + "hot-key", 3, DELAY), new Rounds(4, 5, turn));
+        new Rounds(0, 6, turn).run(find(LIBRARIES + "listener", 1, Duration.ZERO));
+        Rounds brief = new Rounds(3, 5, turn.dividedBy(2));
+        return new LibraryTable(
+                measure(find(LIBRARIES + "single-thread", 1, DELAY), brief),
+                hotKey,
+                randomKeys,
+                measure(find(LIBRARIES + "listener", 1, DELAY), brief));
+    }
+
+    List<FleetRow> randomKeys() {
+        List<FleetRow> rows = new ArrayList<>();
+        for (String name : RANDOM_KEYS) {
+            new Rounds(0, 15, turn).run(find(name, 3, Duration.ZERO));
+            for (int nodes : List.of(1, 3, 10)) {
+                rows.add(new FleetRow(nodes, measure(find(name, nodes, DELAY), new Rounds(5, 5, turn))));
+            }
+        }
+        return rows;
     }
 
     List<FleetRow> singleNodes() {
@@ -79,6 +106,8 @@ final class FleetRuns {
         return Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
                 .filter(comparison -> !SINGLE_NODES.contains(comparison.name()) && !ROOMY.contains(comparison.name()))
                 .filter(comparison -> !List.of(POSTGRES_STATE, POSTGRES_LOCK).contains(comparison.name()))
+                .filter(comparison -> !RANDOM_KEYS.contains(comparison.name())
+                        && !comparison.name().startsWith(LIBRARIES))
                 .map(comparison -> run(comparison.withFirstPeers(1), rounds()))
                 .toList();
     }
@@ -105,6 +134,10 @@ final class FleetRuns {
             WARM_UP.forEach(name -> rounds().run(find(name, 3, Duration.ZERO)));
             warm = true;
         }
+        return measure(comparison, rounds);
+    }
+
+    private Figures measure(Comparison comparison, Rounds rounds) {
         Figures figures = rounds.run(comparison);
         out.println(figures.costRows());
         return figures;

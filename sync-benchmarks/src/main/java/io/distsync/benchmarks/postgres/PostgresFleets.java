@@ -6,8 +6,10 @@ import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.benchmarks.fleet.Counters;
 import io.distsync.benchmarks.fleet.EventStream;
 import io.distsync.benchmarks.fleet.Fleet;
+import io.distsync.benchmarks.fleet.MapWorkloads;
 import io.distsync.benchmarks.fleet.Mode;
 import io.distsync.benchmarks.fleet.Workload;
+import io.distsync.benchmarks.keys.ServiceMap;
 import io.distsync.benchmarks.lock.ServiceLock;
 import io.distsync.benchmarks.lock.SharedLock;
 import io.distsync.benchmarks.runner.Comparison;
@@ -57,6 +59,12 @@ public final class PostgresFleets {
         return Stream.of(
                 mode.compare(Workload.singleThread(), 1, states, optimistic),
                 mode.compare(Workload.topics(), 1, states, optimistic),
+                mode.compare(
+                        MapWorkloads.randomKeys(),
+                        3,
+                        services.andThen(ServiceMap::of),
+                        "SELECT and UPDATE",
+                        nodes(OptimisticTable::open)),
                 mode.compare(Workload.quiet(), 3, states, "FOR UPDATE", rows),
                 mode.compare(
                         Workload.quiet("joined", "Beside transactions", 2), 2, this::firstJoins, "FOR UPDATE", rows),

@@ -39,17 +39,18 @@ public record Figures(Comparison comparison, List<List<Double>> values, List<Cos
                 .formatted(
                         index == 0 ? comparison.workload() : "",
                         comparison.contenders().get(index).name(),
-                        comparison.metric().median(Spread.of(values.get(index))),
+                        median(index),
                         index == 0 && values.size() > 1 && comparison.metric() != Metric.CONNECTIONS ? speedUp(1) : "",
                         costs.get(index).cells());
     }
 
     private String peer(int index) {
-        return "%s %s: %s"
-                .formatted(
-                        comparison.contenders().get(index).name(),
-                        comparison.metric().median(Spread.of(values.get(index))),
-                        speedUp(index));
+        return "%s %s: %s".formatted(comparison.contenders().get(index).name(), median(index), speedUp(index));
+    }
+
+    /** Formats the median of a contender with its unit. */
+    public String median(int contender) {
+        return comparison.metric().median(Spread.of(values.get(contender)));
     }
 
     /** Returns how many times as fast distsync is as a peer. */

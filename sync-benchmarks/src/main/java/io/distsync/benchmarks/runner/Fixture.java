@@ -78,11 +78,14 @@ public class Fixture implements AutoCloseable {
         return own(RedisClient.create(redis.uri()));
     }
 
-    /** Returns a Redisson client with the default settings, except that it stores strings and allows many subscriptions. */
+    /** Returns a Redisson client with the default settings, except that it stores strings, waits longer and allows many subscriptions. */
     public RedissonClient redisson(RedisServer redis) {
         Config config = new Config();
         config.setCodec(StringCodec.INSTANCE);
-        config.useSingleServer().setAddress(redis.uri()).setSubscriptionsPerConnection(100_000);
+        config.useSingleServer()
+                .setAddress("redis://127.0.0.1:" + route(redis.port(), Protocol.REDIS))
+                .setTimeout((int) Checks.TIMEOUT.toMillis())
+                .setSubscriptionsPerConnection(100_000);
         RedissonClient client = Redisson.create(config);
         onClose(client::shutdown);
         return client;

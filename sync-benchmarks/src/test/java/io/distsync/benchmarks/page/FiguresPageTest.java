@@ -60,6 +60,22 @@ class FiguresPageTest {
     }
 
     @Test
+    void libraryTableMarksHigherRatesAndShorterTimesOfThePeers() {
+        Figures rates = fleet().figures();
+        Figures times = new Figures(
+                new Comparison(
+                        "listener", "Listener", Metric.TIME, rates.comparison().contenders()),
+                List.of(List.of(2e6), List.of(4e6), List.of(1e6)),
+                List.of());
+
+        assertThat(new LibraryTable(rates, rates, rates, times).medians())
+                .containsExactly(
+                        "| distsync | 200/s | 200/s | 200/s | 2 ms |",
+                        "| fast | **400/s** | **400/s** | **400/s** | 4 ms |",
+                        "| slow | 50/s | 50/s | 50/s | **1 ms** |");
+    }
+
+    @Test
     void everyFleetOfThePageExists() {
         assertThat(Benchmarks.fleets(OptionalInt.empty(), Duration.ZERO))
                 .extracting(Comparison::name)

@@ -15,6 +15,9 @@ public enum Protocol {
     /** A call is a round trip after the login. Its name is the SQL of its last statement before any {@code COMMIT}. */
     POSTGRES,
 
+    /** Only the client sends requests. The proxy counts only bytes and connections. */
+    UNCOUNTED,
+
     /** Either side may send requests. The proxy counts only bytes and connections. */
     OTHER;
 
@@ -30,7 +33,7 @@ public enum Protocol {
             case REDIS -> Protocol::parseRedis;
             case POSTGRES -> new PostgresParser();
 
-            case OTHER -> (in, calls) -> take(in, in.remaining()) != null;
+            case UNCOUNTED, OTHER -> (in, calls) -> take(in, in.remaining()) != null;
         };
     }
 

@@ -1,0 +1,86 @@
+package io.distsync.benchmarks.fleet;
+
+import io.distsync.benchmarks.keys.SharedMap;
+import io.distsync.benchmarks.runner.Arrivals;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Metric;
+import io.distsync.benchmarks.runner.Trial;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The workloads on one {@link SharedMap}. Each fails unless the stored counters add up to the number of updates. */
+public final class MapWorkloads {
+
+    private static final int THREADS = 16;
+    private static final int ENTRIES = 100_000;
+
+    private MapWorkloads() {}
+
+    /** One thread of each node increments one entry. */
+    static Workload<Supplier<SharedMap>> singleThread() {
+        return updates("single-thread", "One thread", 1, 1);
+    }
+
+    /** Sixteen threads of each node increment one entry. */
+    static Workload<Supplier<SharedMap>> hotKey() {
+        return updates("hot-key", "Hot key", THREADS, 1);
+    }
+
+    /** Sixteen threads of each node increment random entries out of 100,000. */
+    public static Workload<Supplier<SharedMap>> randomKeys() {
+        return updates("keys", "Random keys", THREADS, ENTRIES);
+    }
+
+    /** A further node increments an entry. The time ends when the listeners of all nodes have the new value. */
+    static Workload<Supplier<SharedMap>> listener() {
+        return new Workload<>("listener", "Listener", Metric.TIME, (fleet, node) -> {
+            SharedMap writer = node.get();
+            String key = fill(writer, 1).get(0);
+            Arrivals arrivals = new Arrivals();
+            fleet.each(node).forEach(map -> map.listen(key, arrivals.newListener()));
+            Runnable write = fleet.meter().observe(() -> writer.increment(key));
+            return Trial.ofTime(() -> arrivals.time(fleet.size(), write), updates -> {
+                verify(writer, 1, updates);
+                arrivals.verify();
+            });
+        });
+    }
+
+    private static Workload<Supplier<SharedMap>> updates(String name, String title, int threads, int entries) {
+        return new Workload<>(name, title, Metric.RATE, (fleet, node) -> {
+            List<SharedMap> maps = fleet.each(node);
+            List<String> keys = fill(maps.get(0), entries);
+            maps.forEach(SharedMap::preload);
+            Supplier<String> anyKey = () -> keys.get(ThreadLocalRandom.current().nextInt(entries));
+            return Workload.rate(
+                    fleet,
+                    maps.stream().map(map -> () -> map.increment(anyKey.get())),
+                    threads,
+                    updates -> verify(maps.get(0), entries, updates));
+        });
+    }
+
+    /** Creates the entries, and returns their keys. */
+    private static List<String> fill(SharedMap map, int entries) {
+        List<String> keys =
+                IntStream.range(0, entries).mapToObj(number -> "key-" + number).toList();
+        for (int from = 0; from < entries; from += SharedMap.CHUNK) {
+            map.putAll(keys.subList(from, Math.min(entries, from + SharedMap.CHUNK)).stream()
+                    .collect(Collectors.toMap(key -> key, key -> SharedMap.INITIAL)));
+        }
+        return keys;
+    }
+
+    private static void verify(SharedMap map, int entries, long updates) {
+        Collection<String> values = map.fetchAll();
+        Checks.requireEqual("number of entries", values.size(), entries);
+        Checks.requireEqual(
+                "sum of the counters",
+                values.stream().mapToLong(SharedMap::counter).sum(),
+                updates);
+    }
+}

@@ -1,0 +1,44 @@
+package io.distsync.benchmarks.keys;
+
+import io.distsync.benchmarks.state.AppState;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One node's access to a map whose values are each an {@link AppState} as JSON. Any thread may increment. */
+public interface SharedMap {
+
+    /** The first value of each entry. It has 100 bytes. */
+    String INITIAL = new AppState(0, "n".repeat(77)).toJson();
+
+    /** The largest number of entries that {@link #putAll} receives. */
+    int CHUNK = 250;
+
+    /** Creates entries before the measurement. */
+    void putAll(Map<String, String> entries);
+
+    /** Fills the node's copy of the map before the measurement, if the contender has one. */
+    default void preload() {}
+
+    /** Increments the counter of an existing entry, and waits until the store has the new value. */
+    void increment(String key);
+
+    /** Reads all values from the store. */
+    Collection<String> fetchAll();
+
+    /** Registers a listener for each new counter of the map's only entry, and waits until it is subscribed. */
+    default void listen(String key, LongConsumer listener) {
+        throw new UnsupportedOperationException("This contender has no listeners");
+    }
+
+    /** Returns the value with its counter increased by one. */
+    static String next(@Nullable String json) {
+        return AppState.parse(json).incremented().toJson();
+    }
+
+    /** Returns the counter of a value. */
+    static long counter(String json) {
+        return AppState.parse(json).counter();
+    }
+}
