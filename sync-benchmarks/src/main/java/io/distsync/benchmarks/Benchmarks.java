@@ -95,16 +95,17 @@ public final class Benchmarks {
     /** A failed part leaves its table unchanged. The later parts still run. */
     private static int writePage(List<String> arguments, PrintStream out, PrintStream err) {
         List<FiguresPage.Part> parts = new ArrayList<>();
+        List<String> modes = new ArrayList<>();
         int percent = 100;
         for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
             String word = words.next();
-            if (word.equals("--percent")) {
-                percent = CommandLine.number(word, words, 1);
-            } else {
-                parts.add(FiguresPage.Part.named(word));
+            switch (word) {
+                case "--percent" -> percent = CommandLine.number(word, words, 1);
+                case "--mode" -> modes.add(words.hasNext() ? words.next() : "");
+                default -> parts.add(FiguresPage.Part.named(word));
             }
         }
-        FiguresPage page = new FiguresPage(percent, out);
+        FiguresPage page = new FiguresPage(percent, modes, out);
         int status = 0;
         for (FiguresPage.Part part : parts.isEmpty() ? List.of(FiguresPage.Part.values()) : parts) {
             try {

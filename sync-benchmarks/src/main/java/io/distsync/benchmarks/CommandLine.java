@@ -13,7 +13,7 @@ import org.springframework.util.PatternMatchUtils;
 record CommandLine(List<Comparison> comparisons, Rounds rounds) {
 
     static final String USAGE = """
-            Usage: page [PART...] [--percent N]
+            Usage: page [PART...] [--percent N] [--mode M]...
                                           measures the figures of the manual and writes them into it
                    list                   prints the comparisons and their contenders
                    [NAME...] [OPTION...]  runs the named comparisons, or all of them
@@ -25,6 +25,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
               PART         sizes, maps, delay, nodes, fleet, loopback, overload, idle, keys or libraries (default: all)
               MODE         redis, kafka or postgres (default: all)
               --percent N  scales the duration of the page's comparisons (default: 100)
+              --mode M     limits the part loopback to redis, kafka, postgresql, raft or local (default: all)
               NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)
               --rounds N   measured rounds (default: 7)

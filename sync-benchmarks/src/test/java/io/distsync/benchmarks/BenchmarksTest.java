@@ -91,6 +91,8 @@ class BenchmarksTest {
                 "--nodes 3",
                 "page sound",
                 "page delay --percent 0",
+                "page loopback --mode",
+                "page loopback --mode sound",
                 "maps sound",
                 "maps --entries 9",
                 "fleet sound",

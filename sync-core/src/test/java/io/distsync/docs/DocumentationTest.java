@@ -124,6 +124,7 @@ class DocumentationTest {
             documents.add(ROOT.resolve(name));
         }
         documents.add(ROOT.resolve("sync-benchmarks/README.md"));
+        documents.add(ROOT.resolve("sync-benchmarks/RESULTS.md"));
         return documents;
     }
 

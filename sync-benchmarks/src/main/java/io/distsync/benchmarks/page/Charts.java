@@ -36,8 +36,8 @@ final class Charts {
         add("<text x='12' y='22' font-size='14' font-weight='bold'>%s</text>", title);
     }
 
-    /** Draws a bar for the speed-up of each row, on a logarithmic scale. */
-    static String speedUps(List<MeasuredRow> rows) {
+    /** Draws a bar for the speed-up of each row of the table without a delay, on a logarithmic scale. */
+    static String speedUps(List<String> rows) {
         int top = 62;
         int bottom = top + 18 * rows.size();
         Charts chart = new Charts("Speed-up against the strongest peer, without a delay", bottom + 12);
@@ -47,16 +47,11 @@ final class Charts {
             chart.text(x.applyAsDouble(tick), top - 12, "middle", "black", Spread.format(tick) + " ×");
         }
         int y = top;
-        for (MeasuredRow row : rows) {
-            double speedUp = row.speedUp().median();
+        for (String row : rows) {
+            double speedUp = MeasuredRow.speedUp(row);
             double end = x.applyAsDouble(speedUp);
             double one = x.applyAsDouble(1);
-            chart.text(
-                    12,
-                    y + 12,
-                    "start",
-                    "black",
-                    row.row().workload() + ", " + row.row().mode());
+            chart.text(12, y + 12, "start", "black", MeasuredRow.label(row));
             chart.add(
                     "<rect x='%.1f' y='%d' width='%.1f' height='12' fill='%s'/>",
                     Math.min(one, end), y + 2, Math.abs(end - one), speedUp < 1 ? SLOWER : FASTER);

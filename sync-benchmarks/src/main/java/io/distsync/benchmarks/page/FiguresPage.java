@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures all figures and writes them into the manual and the READMEs. It replaces the text between the
+ * Measures all figures and writes them into the manual, the READMEs and the results of this module. It replaces the text between the
  * comments {@code <!-- NAME -->} and {@code <!-- end of NAME -->} of each page.
  */
 public final class FiguresPage {
@@ -23,6 +23,8 @@ public final class FiguresPage {
     private static final Path PERFORMANCE = PAGES.resolve("performance.md");
     private static final Path SIZING = PAGES.resolve("sizing.md");
     private static final Path FLEETS = Path.of("sync-benchmarks", "README.md");
+    private static final Path RESULTS = FLEETS.resolveSibling("RESULTS.md");
+    private static final Path CHARTS = FLEETS.resolveSibling("charts");
 
     /**
      * The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap.
@@ -50,6 +52,7 @@ public final class FiguresPage {
     }
 
     private final int percent;
+    private final List<Row> loopback;
     private final PrintStream out;
     private final FleetRuns fleets;
 
@@ -57,9 +60,13 @@ public final class FiguresPage {
      * Prepares a run in the root of the repository.
      *
      * @param percent scales the duration of the comparisons
+     * @param modes limits the table without a delay to the rows of these modes, unless it is empty
      * @param out receives each row as soon as it is measured
      */
-    public FiguresPage(int percent, PrintStream out) {
+    public FiguresPage(int percent, List<String> modes, PrintStream out) {
+        this.loopback = modes.isEmpty()
+                ? Row.ALL
+                : modes.stream().map(Row::inMode).flatMap(List::stream).toList();
         Checks.require("the working directory is the root of the repository", Files.isDirectory(PAGES));
         this.percent = percent;
         this.out = out;
@@ -68,7 +75,7 @@ public final class FiguresPage {
 
     /** Measures a part, and rewrites its tables and charts. A failed measurement leaves them unchanged. */
     public void write(Part part) throws IOException {
-        if (part == Part.FLEET || part == Part.IDLE || part == Part.LOOPBACK) {
+        if (part == Part.FLEET || part == Part.IDLE) {
             Row.ALL.forEach(Row::select); // fails at once without etcd
         }
         switch (part) {
@@ -76,7 +83,7 @@ public final class FiguresPage {
             case MAPS -> writeMaps();
             case DELAY ->
                 fill(
-                        PERFORMANCE,
+                        RESULTS,
                         "delay",
                         FleetRow.HEADER,
                         fleets.singleNodes().stream().map(FleetRow::markdown));
@@ -91,7 +98,7 @@ public final class FiguresPage {
             case OVERLOAD -> writeOverload();
             case IDLE ->
                 fill(
-                        PERFORMANCE,
+                        RESULTS,
                         "idle",
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
@@ -120,8 +127,8 @@ public final class FiguresPage {
             out.println(figures.loadRows() + "\n" + figures.changeRow());
             modes.add(figures);
         }
-        fill(PERFORMANCE, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
-        fill(PERFORMANCE, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
+        fill(RESULTS, "loads", MapFigures.LOAD_HEADER, modes.stream().map(MapFigures::loadRows));
+        fill(RESULTS, "changes", MapFigures.CHANGE_HEADER, modes.stream().map(MapFigures::changeRow));
     }
 
     private void writeOverload() throws IOException {
@@ -132,14 +139,14 @@ public final class FiguresPage {
         Stream<List<Peak.Result>> others = Stream.of(Peak.Client.KAFKA, Peak.Client.POSTGRES, Peak.Client.RAFT)
                 .map(client -> peaks(client, inTable));
         fill(
-                PERFORMANCE,
+                RESULTS,
                 "overload",
                 Peak.HEADER,
                 Stream.concat(inChart.stream(), others)
                         .flatMap(List::stream)
                         .filter(peak -> inTable.contains(peak.factor()))
                         .map(Peak.Result::markdown));
-        Files.writeString(PAGES.resolve("performance-overload.svg"), Charts.byLoad(inChart));
+        Files.writeString(CHARTS.resolve("overload.svg"), Charts.byLoad(inChart));
     }
 
     private List<Peak.Result> peaks(Peak.Client client, List<Double> factors) {
@@ -158,25 +165,27 @@ public final class FiguresPage {
                         states.stream().map(Charts.Series::rows), Stream.of(fleets.locks(), fleets.roomy()))
                 .flatMap(List::stream);
         fill(
-                PERFORMANCE,
+                RESULTS,
                 "nodes",
                 FleetRow.HEADER,
                 rows.filter(row -> FleetRuns.TABLE_NODES.contains(row.nodes())).map(FleetRow::markdown));
-        Files.writeString(PAGES.resolve("performance-nodes.svg"), Charts.byNodes(states));
+        Files.writeString(CHARTS.resolve("nodes.svg"), Charts.byNodes(states));
     }
 
     private void writeLoopback() throws IOException {
-        List<MeasuredRow> rows = MeasuredRow.measureAll(percent, out);
-        List<MeasuredRow> steady = rows.stream().map(MeasuredRow::steady).toList();
-        fill(PERFORMANCE, "figures", MeasuredRow.HEADER, steady.stream().map(MeasuredRow::markdown));
-        Files.writeString(PAGES.resolve("performance-speed-ups.svg"), Charts.speedUps(steady));
-        fill(
-                PERFORMANCE,
-                "fresh",
-                MeasuredRow.HEADER,
-                rows.stream()
-                        .filter(row -> row.row().startsJvm())
-                        .map(row -> row.firstSeconds().markdown()));
+        List<String> measured = MeasuredRow.measure(loopback, percent, out);
+        List<String> lines = merge(measured, Files.readString(RESULTS));
+        fill(RESULTS, "figures", MeasuredRow.HEADER, lines.stream());
+        Files.writeString(CHARTS.resolve("speed-ups.svg"), Charts.speedUps(lines));
+    }
+
+    /** Returns the lines of the table without a delay. A row that was not measured keeps its line of the page. */
+    static List<String> merge(List<String> measured, String page) {
+        return Row.ALL.stream()
+                .flatMap(row -> Stream.concat(measured.stream(), page.lines())
+                        .filter(line -> line.startsWith(row.firstCells()))
+                        .limit(1))
+                .toList();
     }
 
     private static void fill(Path file, String name, String header, Stream<String> rows) throws IOException {

@@ -81,7 +81,8 @@ final class FleetRuns {
     /** Each comparison of Kafka mode starts the JVM of a broker, and no earlier run has updated several Redis topics at once. */
     private static int warmUpRounds(String name) {
         return switch (name) {
-            case "kafka-single-thread", "kafka-topics" -> 15;
+            case "kafka-single-thread" -> 60;
+            case "kafka-topics" -> 15;
             case "redis-topics", "redis-maps" -> 8;
             default -> 4;
         };

@@ -10,7 +10,6 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,24 +24,23 @@ record MeasuredRow(Row row, Timeline timeline) {
     static final List<String> JVM = List.of("-Xms2g", "-Xmx2g");
 
     private static final int USUAL = 1;
-    private static final int FIRST_SECONDS = 10;
     private static final Duration TURN = Duration.ofMillis(250);
 
-    /** Runs the rows of each mode in a new JVM, and returns them in the order of the table. */
-    static List<MeasuredRow> measureAll(int percent, PrintStream out) {
-        List<MeasuredRow> rows = new ArrayList<>();
-        for (String mode : Row.ALL.stream().map(Row::mode).distinct().toList()) {
+    /** Runs the modes of the rows, each in a new JVM, and returns their lines of the table. */
+    static List<String> measure(List<Row> rows, int percent, PrintStream out) {
+        rows.forEach(Row::select); // fails at once if a row lacks etcd
+        List<String> lines = new ArrayList<>();
+        for (String mode : rows.stream().map(Row::mode).distinct().toList()) {
             try (ChildProcess child = new ChildProcess(JVM, MeasuredRow.class, String.valueOf(percent))) {
                 for (Row row : Row.inMode(mode)) {
-                    MeasuredRow measured = new MeasuredRow(
-                            row, JsonMapper.shared().readValue(child.call(row.comparison()), Timeline.class));
-                    out.println(measured.steady().markdown());
-                    rows.add(measured);
+                    Timeline timeline = JsonMapper.shared().readValue(child.call(row.comparison()), Timeline.class);
+                    String line = new MeasuredRow(row, timeline).steady().markdown();
+                    out.println(line);
+                    lines.add(line);
                 }
             }
         }
-        rows.sort(Comparator.comparingInt(measured -> Row.ALL.indexOf(measured.row)));
-        return rows;
+        return lines;
     }
 
     /** Runs in the child JVM. The argument scales the durations in percent, and a command is the name of a comparison. */
@@ -60,20 +58,22 @@ record MeasuredRow(Row row, Timeline timeline) {
         return new MeasuredRow(row, timeline.between(Collections.max(timeline.seconds()) * 2 / 3, Double.MAX_VALUE));
     }
 
-    MeasuredRow firstSeconds() {
-        return new MeasuredRow(row, timeline.between(0, FIRST_SECONDS));
+    /** Returns the workload and the mode of a line of the table. */
+    static String label(String line) {
+        return line.replaceFirst("\\| (.+?) \\| (.+?) \\|.*", "$1, $2");
     }
 
-    Spread speedUp() {
-        return timeline.speedUp(timeline.bestPeer());
+    /** Returns the speed-up against the strongest peer, which is the last bold figure of a line of the table. */
+    static double speedUp(String line) {
+        return Double.parseDouble(
+                line.replaceFirst(".*\\*\\*(.+)\\*\\*.*", "$1").replace(",", ""));
     }
 
     String markdown() {
         int strongest = timeline.bestPeer();
-        return "| %s | %s | %s | %s | %s |"
+        return "%s %s | %s | %s |"
                 .formatted(
-                        row.workload(),
-                        row.mode(),
+                        row.firstCells(),
                         timeline.median(0),
                         cells(USUAL),
                         strongest == USUAL ? "the same | " : cells(strongest));

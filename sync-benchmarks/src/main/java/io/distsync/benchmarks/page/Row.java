@@ -81,7 +81,17 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
     }
 
     static List<Row> inMode(String mode) {
-        return ALL.stream().filter(row -> row.mode.equals(mode)).toList();
+        List<Row> rows =
+                ALL.stream().filter(row -> row.mode.equalsIgnoreCase(mode)).toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("Unknown mode: '" + mode + "'");
+        }
+        return rows;
+    }
+
+    /** Returns the start of this row's line in the table. */
+    String firstCells() {
+        return "| %s | %s |".formatted(workload, mode);
     }
 
     private Row withLastPeer() {
@@ -89,12 +99,15 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
     }
 
     /** Returns whether this row is the first in the JVM of its mode. */
-    boolean startsJvm() {
+    private boolean startsJvm() {
         return inMode(mode).get(0).equals(this);
     }
 
     /** A row runs longer if no earlier row has warmed up its code, if it starts a broker, or if a turn takes seconds. */
     Duration length() {
+        if (startsJvm() && mode.equals("Kafka")) {
+            return Duration.ofMinutes(3); // The compilers of the node and of the broker compete with the workload.
+        }
         return Duration.ofSeconds(
                 startsJvm() || workload.equals(STAGED) || mode.equals("Kafka") || comparison.equals("tasks") ? 21 : 9);
     }

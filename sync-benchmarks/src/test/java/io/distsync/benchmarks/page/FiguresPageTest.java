@@ -45,9 +45,17 @@ class FiguresPageTest {
     }
 
     @Test
-    void freshJvmHasItsOwnBestPeer() {
-        assertThat(RATES.firstSeconds().markdown())
-                .isEqualTo("| Hot key | Redis | 200/s | early 500/s | **0.4** (0.2–0.6) | the same |  |");
+    void rowsThatWereNotMeasuredKeepTheirFigures() {
+        String page =
+                "| One thread | Redis | old |\n| One thread | Kafka | old |\n| One thread, Kafka, 1 node | other |";
+
+        assertThat(FiguresPage.merge(List.of("| One thread | Kafka | new |"), page))
+                .containsExactly("| One thread | Redis | old |", "| One thread | Kafka | new |");
+    }
+
+    @Test
+    void chartShowsTheSpeedUpAgainstTheStrongestPeer() {
+        assertThat(Charts.speedUps(List.of(RATES.steady().markdown()))).contains(">Hot key, Redis<", ">6<");
     }
 
     @Test
@@ -127,7 +135,7 @@ class FiguresPageTest {
 
     @Test
     void chartsAreWellFormed() throws Exception {
-        assertThat(count("rect", Charts.speedUps(List.of(RATES, RATES))))
+        assertThat(count("rect", Charts.speedUps(List.of(RATES.markdown(), RATES.markdown()))))
                 .as("background and bars")
                 .isEqualTo(1 + 2);
         assertThat(count("rect", Charts.byNodes(List.of(new Charts.Series("Redis", List.of(fleet(), fleet()))))))
