@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distsync.version.Version;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Formats server-sent events. A message has one line for each change, so it can leave in pieces. A browser delivers a message only
  * after its last line, and drops the pieces if the connection ends before.
+ *
+ * <p>The script {@code follow.js} needs the timing of the stream. Comments carry it, because some clients would take an event of a
+ * new type for a message.
  */
 final class EventWriter {
 
@@ -98,10 +102,12 @@ final class EventWriter {
     }
 
     /** @param id the empty id makes the browser reconnect without one */
-    void end(String id) {
+    void end(String id, long millis) {
         write(isMap ? "data:]" : changes > 1 ? "data:]," : "data:");
         out.writeBytes(latest);
-        write("}\nid:" + id + "\n\n");
+        write("}\nid:" + id + "\n");
+        time(millis);
+        write("\n");
         latest = new byte[0];
         inMessage = false;
     }
@@ -128,8 +134,20 @@ final class EventWriter {
         write("retry:" + millis + "\n\n");
     }
 
-    void keepAlive() {
-        write(":\n\n");
+    /** Begins the stream. */
+    void announce(Duration keepAlive) {
+        write(":keep-alive=" + keepAlive.toMillis() + "\n");
+        time(0);
+    }
+
+    void keepAlive(long millis) {
+        time(millis);
+        write(inMessage ? ":\n" : ":\n\n");
+    }
+
+    /** Writes the age of the stream, from which a client can tell how long the network has buffered the preceding bytes. */
+    private void time(long millis) {
+        write(":time=" + millis + "\n");
     }
 
     private void write(String text) {

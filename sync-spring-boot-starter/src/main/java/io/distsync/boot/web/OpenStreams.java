@@ -60,7 +60,10 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
         ViewReader<?> reader = source.source().readers().get();
         Consumer<Throwable> onFailure = cause -> logFailure(source, cause);
         return new Stream(
-                reader, new StreamProtocol(source, reader, lastEventId, json, onFailure), onFailure, admittedBy);
+                reader,
+                new StreamProtocol(source, reader, lastEventId, json, onFailure, keepAlive, TimeSource.system()::nanos),
+                onFailure,
+                admittedBy);
     }
 
     private void logFailure(SyncStream<?> source, Throwable cause) {

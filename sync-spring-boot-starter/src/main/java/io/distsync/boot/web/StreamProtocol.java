@@ -5,14 +5,16 @@ import io.distsync.backend.FeedState;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.read.ViewReader;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what one browser receives. The caller asks for the next bytes whenever the connection can take them. This class has no
- * thread, lock or clock, and knows no web server.
+ * thread or lock, and knows no web server.
  */
 final class StreamProtocol {
 
@@ -51,6 +53,7 @@ final class StreamProtocol {
     private final Visibility visibility;
     private final EventWriter out;
     private final Consumer<Throwable> onFailure;
+    private final StreamLag lag;
 
     private Phase phase = Phase.STARTING;
 
@@ -64,6 +67,7 @@ final class StreamProtocol {
     private ViewReader.@Nullable Batch<?> batch;
     private ViewReader<?>.@Nullable Replay replay;
     private boolean lacksValues;
+    private boolean hasFilledPiece;
     private String sentId = "";
     private @Nullable FeedState sentState;
 
@@ -72,7 +76,9 @@ final class StreamProtocol {
             ViewReader<?> reader,
             @Nullable String lastEventId,
             Function<Object, byte[]> json,
-            Consumer<Throwable> onFailure) {
+            Consumer<Throwable> onFailure,
+            Duration keepAlive,
+            LongSupplier nanoClock) {
         this.reader = reader;
         this.isMap = stream.source().prefix() != null;
         this.isFiltered = stream.isFiltered();
@@ -80,6 +86,8 @@ final class StreamProtocol {
         this.out = new EventWriter(isMap, json);
         this.onFailure = onFailure;
         this.resumed = EventId.parse(lastEventId);
+        this.lag = new StreamLag(nanoClock);
+        out.announce(keepAlive);
         out.retry(withJitter(RETRY_MILLIS));
     }
 
@@ -90,6 +98,7 @@ final class StreamProtocol {
 
     /** Returns the next bytes, an empty array after work that has produced none yet, or {@code null} if there is nothing to do. */
     byte @Nullable [] next() {
+        lag.onReady();
         boolean progress = true;
         try {
             for (int i = 0; i < STEPS_PER_PIECE && progress && !out.isFull(); i++) {
@@ -98,8 +107,13 @@ final class StreamProtocol {
         } catch (Throwable e) {
             fail(e);
         }
+        hasFilledPiece |= out.isFull();
         byte[] piece = out.take();
-        return piece.length == 0 && !progress ? null : piece;
+        if (piece.length == 0 && !progress) {
+            lag.onIdle();
+            return null;
+        }
+        return piece;
     }
 
     /** Returns whether {@link #next} has returned the last bytes. */
@@ -109,12 +123,11 @@ final class StreamProtocol {
 
     /** Adds a keep-alive. It moves the id past the commits that the browser did not need, so that the log can still continue it. */
     void keepAlive() {
-        if (!out.isInMessage()) {
-            out.keepAlive();
-            if (phase == Phase.LIVE && batch == null && !id().equals(sentId)) {
-                sentId = id();
-                out.id(sentId);
-            }
+        lag.onReady();
+        out.keepAlive(lag.now());
+        if (phase == Phase.LIVE && batch == null && !id().equals(sentId)) {
+            sentId = id();
+            out.id(sentId);
         }
     }
 
@@ -126,7 +139,7 @@ final class StreamProtocol {
             continueBatch(batch);
             return true;
         }
-        if (!out.isInMessage()) {
+        if (phase != Phase.LIVE && !out.isInMessage()) {
             reportState();
         }
         return switch (phase) {
@@ -134,14 +147,31 @@ final class StreamProtocol {
             case GUESSING_UNCHANGED -> guessUnchanged();
             case GUESSING_CHANGED, REPLAYING -> continueReplay(Objects.requireNonNull(replay));
             case CONTENTS -> continueContents();
-            case LIVE, FAILED -> accept(reader.poll()) || restartAfterGap();
+            case LIVE, FAILED -> continueLive();
         };
     }
 
-    /** A page is current only when it has caught up with its node. */
+    private boolean continueLive() {
+        boolean hasBacklog = accept(reader.poll()) || restartAfterGap();
+        if (hasBacklog) {
+            lag.onBacklog();
+        } else {
+            lag.onCaughtUp();
+        }
+        reportState();
+        return hasBacklog;
+    }
+
+    /** A page is current only while it keeps up with a current node. */
     private void reportState() {
         FeedState state = reader.feedState();
-        if (state != sentState && (state != FeedState.CURRENT || phase == Phase.LIVE)) {
+        if (state == FeedState.CURRENT && (phase != Phase.LIVE || lag.isBehind())) {
+            if (sentState != FeedState.CURRENT && !hasFilledPiece) {
+                return; // A short catch-up needs no status of its own.
+            }
+            state = FeedState.RESYNCING;
+        }
+        if (state != sentState) {
             sentState = state;
             out.status(state.name());
         }
@@ -283,7 +313,12 @@ final class StreamProtocol {
 
     /** A state that a filter rejects looks like an absent one. */
     private void writeRemoval(String key, Version version) {
-        write(key, false, isMap ? null : visibility.convert(key, reader.absent(version)), version);
+        try {
+            write(key, false, isMap ? null : visibility.convert(key, reader.absent(version)), version);
+        } catch (RuntimeException unfitInitialValue) {
+            // The functions and the mapper expect stored values, but the fields of an initial value are often null.
+            write(key, false, null, version);
+        }
     }
 
     private void write(String key, boolean present, @Nullable Object value, Version version) {
@@ -295,7 +330,7 @@ final class StreamProtocol {
 
     private void endMessage() {
         sentId = id();
-        out.end(sentId);
+        out.end(sentId, lag.now());
     }
 
     private String id() {

@@ -8,6 +8,7 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.distsync.DistributedSync;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
@@ -21,6 +22,7 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -283,6 +285,48 @@ class StreamProtocolTest {
         wire.drain();
 
         assertThat(tab.messages()).containsExactly("reset -", "=1", "-");
+    }
+
+    /** The initial value has no customer. */
+    public static class Purchase {
+        public @Nullable String customer;
+
+        String buyer() {
+            return Objects.requireNonNull(customer);
+        }
+    }
+
+    record Receipt(Purchase purchase) {
+        @JsonValue
+        String text() {
+            return purchase.buyer();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"filter", "function", "null", "mapper"})
+    @SuppressWarnings("NullAway") // one function returns null for the initial value
+    void removalArrivesAlthoughTheInitialValueCannotBeConverted(String failing) {
+        SyncMap<Purchase> purchases =
+                one.service.map(Topic.of("purchases", Purchase.class).withInitial(Purchase::new));
+        SyncStream<Purchase> entry = SyncStream.ofEntry(purchases, "a");
+        SyncStream<?> stream = switch (failing) {
+            case "filter" ->
+                entry.filter((key, value) -> value.buyer().equals("ada")).map(value -> "ada");
+            case "function" -> entry.map(Purchase::buyer);
+            case "null" -> entry.map(value -> value.customer);
+            default -> entry.map(Receipt::new);
+        };
+        Purchase purchase = new Purchase();
+        purchase.customer = "ada";
+        purchases.put("a", purchase);
+        Wire wire = connect(stream);
+        purchases.remove("a");
+        wire.drain();
+        new Wire(stream, tab, null, JsonMapper.shared()).drain();
+
+        assertThat(tab.messages()).containsExactly("reset =ada", "-", "reset -");
+        assertThat(tab.statuses()).containsOnly("CURRENT");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class Tab {
         if (text.isEmpty()) {
             dispatch();
         } else if (text.startsWith(":")) {
-            comments++;
+            comments += value.isEmpty() ? 1 : 0;
         } else if (text.startsWith("data:")) {
             data.append(value).append('\n');
         } else if (text.startsWith("event:")) {
@@ -158,6 +158,7 @@ final class Tab {
         return id;
     }
 
+    /** Returns the number of empty comments, which are the keep-alives. */
     synchronized int comments() {
         return comments;
     }

@@ -1,6 +1,7 @@
 package io.distsync.boot.web;
 
 import io.distsync.internal.read.ViewReader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,11 +10,14 @@ import tools.jackson.databind.json.JsonMapper;
 /** Connects a tab with the protocol of a stream. The test's thread moves the bytes. */
 final class Wire implements AutoCloseable {
 
+    static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+
     final List<Throwable> failures = new ArrayList<>();
     final StreamProtocol protocol;
 
     private final ViewReader<?> reader;
     private final Tab tab;
+    private long nanos;
 
     Wire(SyncStream<?> stream, Tab tab) {
         this(stream, tab, tab.disconnect(), JsonMapper.shared());
@@ -23,7 +27,13 @@ final class Wire implements AutoCloseable {
         this.tab = tab;
         reader = stream.source().readers().get();
         reader.start(() -> false);
-        protocol = new StreamProtocol(stream, reader, lastEventId, mapper::writeValueAsBytes, failures::add);
+        protocol = new StreamProtocol(
+                stream, reader, lastEventId, mapper::writeValueAsBytes, failures::add, KEEP_ALIVE, () -> nanos);
+    }
+
+    /** Moves the clock of the stream. */
+    void advance(Duration time) {
+        nanos += time.toNanos();
     }
 
     /** Moves one piece, and returns its size or -1. */
