@@ -2,6 +2,7 @@
 // The script is one long file because all panels share that model and the sample has no front-end build.
 // Text from the state is always inserted with textContent, never as markup.
 
+import { followState } from './distsync/follow.js';
 import { $, create, integers, pill, problemOf, setText } from './panels/panel.js';
 
 const MAX_ROWS = 60;
@@ -13,7 +14,7 @@ const NODES_POLL_MS = 500;
 const HOLD_SECONDS = 10;
 const CLICK_MATCH_MS = 1_500;
 const REQUEST_TIMEOUT_MS = 15_000;
-const RETRY_MS = { first: 1_000, max: 10_000 };
+const PAUSE_AFTER_MS = 30_000; // a tab that was just hidden still measures the clicks in another
 const LONG_MAX = 2n ** 63n - 1n;
 
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
@@ -83,7 +84,9 @@ function onStateEvent(view, name, at) {
   }
   if (name !== 'snapshot') {
     model.seen += 1;
-    arrivals.set(keyOf(view), at);
+    if (view.status === 'CURRENT') {
+      arrivals.set(keyOf(view), at); // a replayed change has no meaningful latency
+    }
     addRow(rowOf(view, previous, name === 'reset'));
     measureClick(keyOf(view));
     clickMatchTimer ||= setTimeout(() => {
@@ -534,42 +537,40 @@ function lockOutcome() {
 
 // --------------------------------------------------------------------------------------------------- the stream
 
-let retryMs = RETRY_MS.first;
+const DISCONNECTED = { OFFLINE: ['reconnecting', 'warn'], PAUSED: ['paused', 'idle'], DENIED: ['denied', 'bad'] };
 
-function connect() {
-  const source = new EventSource('api/events');
-  let isFirst = true; // the first message of a connection
-  source.addEventListener('message', (event) => {
-    const at = now();
-    const { reset, earlier = [], ...latest } = parse(event.data);
-    const name = !reset ? 'change' : isFirst ? 'snapshot' : 'reset';
-    isFirst = false;
+let streamStatus = '';
+let isFollowing = false; // whether a message has arrived since the page was last disconnected
+
+function onStream(_, status, { message }) {
+  const at = now();
+  if (status !== streamStatus) {
+    streamStatus = status;
+    onStatus(status);
+  }
+  if (message) {
+    const { reset, earlier = [], ...latest } = message;
+    const isKnown = isFollowing && keyOf(viewOf(latest)) === keyOf(model.view);
+    const name = !reset ? 'change' : isFollowing && !isKnown ? 'reset' : 'snapshot';
+    isFollowing = true;
     [...earlier, latest].forEach((change) => onStateEvent(viewOf(change), name, at));
     draw();
     if (name === 'snapshot') {
       fillFromHistory();
     }
-  });
-  source.addEventListener('status', (event) => updateSource({ status: event.data }));
-  source.addEventListener('open', () => {
-    retryMs = RETRY_MS.first;
-    isFirst = true;
-    setConnection(true, 'live', 'good');
-    updateSource({ status: 'RESYNCING' });
-    identifyNode();
-    refreshNodes();
-  });
-  source.addEventListener('error', () => {
-    if (source.readyState === EventSource.CONNECTING) {
-      setConnection(false, 'reconnecting', 'warn');
-      return;
-    }
-    // The browser does not reconnect after an error response, so the page retries with back-off.
-    source.close();
-    setConnection(false, 'disconnected', 'bad');
-    setTimeout(connect, retryMs * (0.5 + Math.random() / 2));
-    retryMs = Math.min(RETRY_MS.max, retryMs * 2);
-  });
+  }
+}
+
+function onStatus(status) {
+  if (status in DISCONNECTED) {
+    isFollowing = false;
+    setConnection(false, ...DISCONNECTED[status]);
+    return;
+  }
+  setConnection(true, ...(status === 'RESYNCING' ? ['catching up', 'warn'] : ['live', 'good']));
+  updateSource({ status });
+  identifyNode(); // the stream may have moved to another node
+  refreshNodes();
 }
 
 function setConnection(connected, text, level) {
@@ -811,4 +812,4 @@ function setFieldError(field, message) {
   return true;
 }
 
-connect();
+followState('api/events', onStream, { parse, pauseAfter: PAUSE_AFTER_MS });
