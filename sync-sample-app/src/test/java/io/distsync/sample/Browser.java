@@ -136,6 +136,11 @@ public final class Browser implements AutoCloseable {
         await(ExpectedConditions.textToBe(By.id(id), text));
     }
 
+    /** Waits until a JavaScript expression is true in the current tab. */
+    public void awaitTrue(String expression) {
+        await(ExpectedConditions.jsReturnsValue("return (" + expression + ") || null"));
+    }
+
     public <T> T await(ExpectedCondition<T> condition) {
         return new WebDriverWait(driver, BOUND, Duration.ofMillis(50)).until(condition);
     }

@@ -5,8 +5,9 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.web.SyncStream;
+import java.security.Principal;
 import java.time.Duration;
-import java.time.Instant;
+import org.springframework.security.web.csrf.CsrfToken;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -15,24 +16,29 @@ import org.springframework.web.bind.annotation.RestController;
 
 @RestController
 class PresenceController {
-    private final SyncMap<Instant> lastSeen;
+    private final SyncMap<String> tabs;
 
     PresenceController(SyncService sync) {
-        lastSeen = sync.map(Topic.of("online", Instant.class));
+        tabs = sync.map(Topic.of("online", String.class));
     }
 
     @GetMapping("/online")
-    SyncStream<Instant> online() {
-        return SyncStream.of(lastSeen);
+    SyncStream<String> online() {
+        return SyncStream.of(tabs);
     }
 
-    @PutMapping("/online/{name}")
-    void stay(@PathVariable String name) {
-        lastSeen.put(name, Instant.now(), LeaseOptions.ttl(Duration.ofSeconds(90)));
+    @PutMapping("/online/{tab}")
+    void stay(Principal user, @PathVariable long tab) {
+        tabs.put(user.getName() + "/" + tab, user.getName(), LeaseOptions.ttl(Duration.ofSeconds(90)));
     }
 
-    @DeleteMapping("/online/{name}")
-    void leave(@PathVariable String name) {
-        lastSeen.remove(name);
+    @DeleteMapping("/online/{tab}")
+    void leave(Principal user, @PathVariable long tab) {
+        tabs.remove(user.getName() + "/" + tab);
+    }
+
+    @GetMapping("/csrf")
+    CsrfToken csrf(CsrfToken token) {
+        return token;
     }
 }

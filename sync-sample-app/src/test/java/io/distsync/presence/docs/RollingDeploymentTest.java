@@ -1,0 +1,116 @@
+package io.distsync.presence.docs;
+
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.sample.Browser;
+import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.ServerTest;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades two nodes from 0.4.0 under load, while pages follow them through a default nginx and through that of the manual. */
+@ServerTest
+class RollingDeploymentTest {
+
+    /** Follows the map also while the tab is hidden. */
+    private static final String RECORDER = """
+        const { followMap } = await import('/distsync/follow.js');
+        Object.assign(window, { copy: {}, last: '', gaps: 0 });
+        let expected;
+        followMap('online', (entries, status, { message }) => {
+          copy = Object.fromEntries(entries);
+          last = status;
+          if (message?.reset) expected = undefined;
+          else for (const { version } of message?.changes ?? []) {
+            const revision = Number(/-(\\d+)@/.exec(version)[1]);
+            if (expected && revision !== expected) gaps++;
+            expected = revision + 1;
+          }
+        }, { pauseAfter: Infinity });
+        """;
+
+    private final List<Integer> ports = List.of(Ports.free(), Ports.free());
+    private final List<String> tabs = new ArrayList<>();
+    private int marks;
+
+    @Test
+    @DisplayName("F70: pages behind nginx equal the store through a rolling deployment, and end at a logout")
+    void pagesSurviveTheDeploymentAndEndAtALogout(@TempDir Path directory) throws IOException {
+        try (Nginx plain = Nginx.withDefaults(directory, ports);
+                Nginx tuned = Nginx.ofTheManual(directory, ports);
+                PresenceCluster cluster = new PresenceCluster();
+                Browser browser = Browser.open()) {
+            List<Process> released = List.of(
+                    startReleased(cluster, ports.get(0), directory), startReleased(cluster, ports.get(1), directory));
+            PresenceCluster.logIn(browser, "http://127.0.0.1:" + tuned.port(), "ada");
+            for (Nginx proxy : List.of(plain, plain, tuned, tuned)) {
+                tabs.add(browser.openPlainTab("http://127.0.0.1:" + proxy.port()));
+                browser.script(RECORDER);
+            }
+
+            try (SteadyWrites writes = cluster.startWrites()) {
+                awaitNewWrite(cluster, browser);
+                for (int i = 0; i < ports.size(); i++) {
+                    released.get(i).destroy();
+                    assertThat(released.get(i).onExit()).succeedsWithin(BOUND);
+                    awaitNewWrite(cluster, browser);
+                    cluster.startNode(ports.get(i), PresenceCluster.SHARED_SESSIONS, "--sync.streams.max-age=5s");
+                }
+                writes.finish();
+            }
+            inEachTab(browser, () -> {
+                cluster.awaitStoredEntries(browser);
+                assertThat(browser.script("return gaps")).isEqualTo(0L);
+            });
+
+            PresenceCluster.logOut(browser);
+            inEachTab(browser, () -> {
+                browser.awaitTrue("last === 'DENIED'");
+                browser.awaitText("status", "DENIED");
+            });
+        }
+    }
+
+    private void awaitNewWrite(PresenceCluster cluster, Browser browser) {
+        String mark = "mark" + marks++;
+        cluster.online.put(mark, mark);
+        inEachTab(browser, () -> browser.awaitTrue("'" + mark + "' in copy && last === 'CURRENT'"));
+    }
+
+    private void inEachTab(Browser browser, Runnable check) {
+        for (String tab : tabs) {
+            browser.show(tab);
+            check.run();
+        }
+    }
+
+    /** The released starter lacks the script, so the node serves it from the sources. */
+    private static Process startReleased(PresenceCluster cluster, int port, Path directory) throws IOException {
+        Path root = Repository.root();
+        List<String> classPath = new ArrayList<>(List.of(PresenceCluster.CLASS_PATH.split(File.pathSeparator, -1)));
+        for (String module : List.of("sync-core", "sync-raft", "sync-jdbc", "sync-spring-boot-starter")) {
+            assertThat(classPath.removeIf(entry -> entry.contains(module)))
+                    .as(module)
+                    .isTrue();
+            classPath.add(root.resolve("sync-core/src/test/resources/releases/" + module + "-0.4.0.jar")
+                    .toString());
+        }
+        URI script = root.resolve("sync-spring-boot-starter/src/main/resources/META-INF/resources")
+                .toUri();
+        return cluster.startProcess(
+                String.join(File.pathSeparator, classPath),
+                port,
+                directory,
+                PresenceCluster.SHARED_SESSIONS,
+                "--spring.web.resources.static-locations=" + script);
+    }
+}
