@@ -68,6 +68,8 @@ public final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--window-size=1280,800",
                 "--user-data-dir=" + profile);
+        options.setExperimentalOption(
+                "prefs", Map.of("credentials_enable_service", false, "profile.password_manager_leak_detection", false));
         LoggingPreferences logging = new LoggingPreferences();
         logging.enable(LogType.BROWSER, Level.ALL);
         options.setCapability("goog:loggingPrefs", logging);

@@ -127,7 +127,7 @@ function follow(url, listener, options, contents, apply) {
         signal.throwIfAborted();
         lastId = id ?? lastId;
         if (parser.status === 'FAILED') return retry('FAILED');
-        if (parser.status === 'CURRENT') failures = 0;
+        if (parser.status !== 'RESYNCING') failures = 0;
         const message = data && !event ? accept(data) : undefined;
         signal.throwIfAborted();
         if (message?.reset || parser.status !== 'RESYNCING') {
@@ -146,7 +146,7 @@ function follow(url, listener, options, contents, apply) {
       report(parser.status);
     }
     signal.throwIfAborted();
-    retry(lastStatus === 'CURRENT' ? 'RESYNCING' : 'OFFLINE'); // A healthy stream ends at a shutdown or its maximum age.
+    retry(failures === 0 ? 'RESYNCING' : 'OFFLINE'); // A healthy stream ends at a shutdown or its maximum age.
   }
 
   function accept(/** @type {string} */ json) {

@@ -81,6 +81,7 @@ final class PresenceCluster implements AutoCloseable {
                 "--server.port=" + serverPort,
                 "--sync.mode=redis",
                 "--sync.timeout=20s",
+                "--sync.streams.keep-alive=2s",
                 "--sync.retention=1000000",
                 "--spring.data.redis.host=127.0.0.1",
                 "--spring.data.redis.port=" + redis.port());
