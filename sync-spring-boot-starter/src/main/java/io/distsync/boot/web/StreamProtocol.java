@@ -68,6 +68,7 @@ final class StreamProtocol {
     private ViewReader<?>.@Nullable Replay replay;
     private boolean lacksValues;
     private boolean hasFilledPiece;
+    private boolean isIdDue;
     private String sentId = "";
     private @Nullable FeedState sentState;
 
@@ -125,10 +126,7 @@ final class StreamProtocol {
     void keepAlive() {
         lag.onReady();
         out.keepAlive(lag.now());
-        if (phase == Phase.LIVE && batch == null && !id().equals(sentId)) {
-            sentId = id();
-            out.id(sentId);
-        }
+        isIdDue = true;
     }
 
     private boolean step() {
@@ -157,6 +155,11 @@ final class StreamProtocol {
             lag.onBacklog();
         } else {
             lag.onCaughtUp();
+            if (isIdDue && !id().equals(sentId)) {
+                sentId = id();
+                out.id(sentId);
+            }
+            isIdDue = false;
         }
         reportState();
         return hasBacklog;

@@ -145,8 +145,7 @@ class StreamProtocolTest {
     void keepAliveMovesTheIdPastOtherKeys() {
         Wire wire = connect(SyncStream.ofPrefix(map, "mine/"));
         for (int i = 0; i < 300; i++) {
-            map.put("other", "" + i);
-            wire.drain();
+            map.put("other", "" + i); // wakes no stream
         }
         wire.protocol.keepAlive();
         wire.drain();
