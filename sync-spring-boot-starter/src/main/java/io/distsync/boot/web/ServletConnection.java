@@ -17,6 +17,9 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     /*
      * Threads. The container reuses a response after it has reported the end. `writing` makes that report wait for a write in
      * progress, and `closed` prevents any later one. The wait is limited, because the write may need a lock of the container.
+     *
+     * Tomcat reuses a response without any report if a write fails while it is still calling onWritePossible(), and the failure then hits
+     * another request. A thread other than the request's therefore sets the listener, because Tomcat finishes that call before the thread returns.
      */
 
     private static final Logger log = LoggerFactory.getLogger(ServletConnection.class);
@@ -31,6 +34,7 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     /** Becomes true after the filters of the request have returned, so that they can still add headers. */
     private volatile boolean writable;
 
+    private volatile boolean listening;
     private boolean unflushed;
 
     ServletConnection(OpenStreams.Stream stream, AsyncContext async, ServletOutput out) {
@@ -42,17 +46,28 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     void start() {
         async.setTimeout(0);
         async.addListener(this);
-        if (!out.setWriteListener(this)) {
-            writable = true;
-        }
+        async.start(this::listen);
         stream.start(this);
+    }
+
+    private void listen() {
+        try {
+            if (!closed.get() && !out.setWriteListener(this)) {
+                writable = true;
+            }
+            listening = true;
+            stream.wake();
+        } catch (RuntimeException e) {
+            log.debug("The response of a stream has ended before its first event", e);
+            stream.end();
+        }
     }
 
     @Override
     public boolean isReady() throws IOException {
         writing.lock();
         try {
-            if (!writable || closed.get() || !out.container().isReady()) {
+            if (!listening || !writable || closed.get() || !out.container().isReady()) {
                 return false;
             }
             if (unflushed) {

@@ -260,6 +260,26 @@ abstract class AbstractStreamServerTest {
     }
 
     @Test
+    @DisplayName("F49: browsers that leave before their first event harm neither other requests nor the shutdown")
+    void browsersThatLeaveAtOnceLeaveNothingBehind() throws Exception {
+        try (ConfigurableApplicationContext stopping = start()) {
+            for (int i = 0; i < 600; i++) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(stopping))) {
+                    socket.setSoLinger(true, 0);
+                    socket.getOutputStream()
+                            .write("GET /plain/left HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+                    if (i % 2 == 1) {
+                        assertThat(socket.getInputStream().read()).isEqualTo('H');
+                    }
+                }
+            }
+            eventually().until(() -> stopping.getBean(OpenStreams.class).size() == 0);
+
+            assertThat(CompletableFuture.runAsync(stopping::close)).succeedsWithin(BOUND);
+        }
+    }
+
+    @Test
     void streamThatOpensDuringTheShutdownEndsWithoutAnErrorStatus() throws Exception {
         OpenStreams streams = context.getBean(OpenStreams.class);
         streams.stop();
