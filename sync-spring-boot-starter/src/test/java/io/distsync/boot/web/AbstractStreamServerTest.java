@@ -58,7 +58,7 @@ abstract class AbstractStreamServerTest {
 
     abstract ConfigurableApplicationContext run(SpringApplicationBuilder application) throws IOException;
 
-    private ConfigurableApplicationContext start() throws IOException {
+    ConfigurableApplicationContext start() throws IOException {
         return run(new SpringApplicationBuilder(Streams.class)
                 .properties(
                         "server.address=127.0.0.1",
@@ -101,7 +101,7 @@ abstract class AbstractStreamServerTest {
         return context.getBean(Streams.class).map(name);
     }
 
-    private static int port(ConfigurableApplicationContext of) {
+    static int port(ConfigurableApplicationContext of) {
         return of.getEnvironment().getRequiredProperty("local.server.port", int.class);
     }
 
@@ -256,26 +256,6 @@ abstract class AbstractStreamServerTest {
 
             assertThat(CompletableFuture.runAsync(stopping::close)).succeedsWithin(BOUND);
             assertThat(response.end()).succeedsWithin(BOUND);
-        }
-    }
-
-    @Test
-    @DisplayName("F49: browsers that leave before their first event harm neither other requests nor the shutdown")
-    void browsersThatLeaveAtOnceLeaveNothingBehind() throws Exception {
-        try (ConfigurableApplicationContext stopping = start()) {
-            for (int i = 0; i < 600; i++) {
-                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(stopping))) {
-                    socket.setSoLinger(true, 0);
-                    socket.getOutputStream()
-                            .write("GET /plain/left HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
-                    if (i % 2 == 1) {
-                        assertThat(socket.getInputStream().read()).isEqualTo('H');
-                    }
-                }
-            }
-            eventually().until(() -> stopping.getBean(OpenStreams.class).size() == 0);
-
-            assertThat(CompletableFuture.runAsync(stopping::close)).succeedsWithin(BOUND);
         }
     }
 
