@@ -14,6 +14,7 @@ import io.distsync.lock.LockOptions;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -256,6 +257,33 @@ class OverloadTest {
                 .map(write -> write.getNow(-1L))
                 .toList();
         assertThat(stored).hasSizeBetween(100, 5_000).isSorted().isEqualTo(acknowledged);
+    }
+
+    @Test
+    @DisplayName("S42: acquisitions that the store cannot take in time do not fill the heap")
+    void waitingAcquisitionsAreBounded() {
+        world.nodes.forEach(
+                node -> RecipeMap.of(map(node, "map")).context().memoryBudget().setViewLimit(3_000_000));
+
+        offer(Work.UPDATES_UNDER_LOCKS, 1_500, 10);
+
+        assertThat(world.nodes)
+                .allSatisfy(node ->
+                        assertThat(node.service.status().pendingUpdates()).isBetween(100L, 400L));
+        assertThat(succeeded).isGreaterThan(500);
+    }
+
+    @Test
+    @DisplayName("S42: an acquisition that is given up while it waits is never sent")
+    void abandonedAcquisitionIsNotSent() {
+        SyncLocks locks = LockWorkload.locksOf(world, world.node("a"));
+        IntStream.range(0, 200).forEach(i -> call(Work.READS, world.node("a"), () -> {}));
+
+        locks.tryLockAsync("abandoned", Duration.ZERO).cancel(false);
+        world.run(TIMEOUT_MILLIS);
+
+        assertThat(world.store.journal("lock:abandoned").after(Version.ABSENT)).isEmpty();
+        assertThat(acquire(locks, "abandoned").isValid()).isTrue();
     }
 
     @Test

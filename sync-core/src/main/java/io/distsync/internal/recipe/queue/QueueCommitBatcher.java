@@ -7,6 +7,7 @@ import io.distsync.CommitOutcome.Conflict;
 import io.distsync.CommitOutcome.Written;
 import io.distsync.backend.Check;
 import io.distsync.backend.Selection;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.Mailbox;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +70,11 @@ final class QueueCommitBatcher {
     private final Queue<QueueWrite> backlog = new ConcurrentLinkedQueue<>();
     private boolean inFlight;
 
+    /** The commit in flight, if it has only one join. */
+    private volatile @Nullable LoneJoin lone;
+
+    private record LoneJoin(Join join, CompletableFuture<?> reply, CompletableFuture<Long> sentNanos) {}
+
     QueueCommitBatcher(LocalQueue queue) {
         this.queue = queue;
         this.mailbox = Mailbox.direct(queue::logUnexpected);
@@ -91,6 +96,20 @@ final class QueueCommitBatcher {
         return backlog.remove(join);
     }
 
+    /** Cancels a commit that has only this join and still waits in the node. Returns whether the join has certainly failed. */
+    boolean cancelCommit(Join join) {
+        LoneJoin waiting = lone;
+        if (waiting == null
+                || waiting.join().entry() != join.entry()
+                || waiting.sentNanos().isDone()) {
+            return false;
+        }
+        return waiting.reply().cancel(false)
+                || waiting.reply()
+                        .handle((outcome, failure) -> failure instanceof NotAppliedException)
+                        .getNow(false);
+    }
+
     private void sendBacklog() {
         if (!inFlight && !backlog.isEmpty()) {
             send(Batch.takeFrom(backlog));
@@ -103,10 +122,13 @@ final class QueueCommitBatcher {
         }
         inFlight = true;
         // An overloaded node can hold a join back for longer than its lease.
-        AtomicLong sentNanos = new AtomicLong();
-        var unused = commit(batch, () -> sentNanos.set(queue.now()))
-                .whenComplete(
-                        (outcome, failure) -> mailbox.post(() -> onReply(batch, sentNanos.get(), outcome, failure)));
+        CompletableFuture<Long> sentNanos = new CompletableFuture<>();
+        var reply = commit(batch, () -> sentNanos.complete(queue.now()));
+        lone = batch.size() == 1 && batch.deletes().isEmpty()
+                ? new LoneJoin(batch.joins().get(0), reply, sentNanos)
+                : null;
+        var unused = reply.whenComplete(
+                (outcome, failure) -> mailbox.post(() -> onReply(batch, sentNanos.getNow(0L), outcome, failure)));
     }
 
     private CompletableFuture<CommitOutcome<Contender>> commit(Batch batch, Runnable beforeSend) {
@@ -120,6 +142,7 @@ final class QueueCommitBatcher {
     private void onReply(
             Batch batch, long sentNanos, @Nullable CommitOutcome<Contender> outcome, @Nullable Throwable failure) {
         inFlight = false;
+        lone = null;
         try {
             if (outcome instanceof Committed<Contender> committed) {
                 onCommitted(batch, committed, sentNanos);

@@ -80,7 +80,7 @@ public final class QueueEntry {
         if (cancelled) {
             discard();
         }
-        return cancelled;
+        return cancelled || (join != null && queue.batcher().cancelCommit(join)); // Its failure discards the entry.
     }
 
     /** Starts the renewals and makes the entry visible to local waiters. */
