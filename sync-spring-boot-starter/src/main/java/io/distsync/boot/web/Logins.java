@@ -5,6 +5,8 @@ import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.core.context.SecurityContext;
 
 /**
  * The logins on which the requests and streams of this node depend. A request obtains its login before the security rules admit it,
@@ -20,6 +22,13 @@ final class Logins {
 
     private final Map<String, Registration> logins = new ConcurrentHashMap<>();
     private final ReferenceQueue<Login> unused = new ReferenceQueue<>();
+
+    /** Returns the name of the user in the attribute {@link #SECURITY_CONTEXT}. Without that attribute, Spring Security may be absent. */
+    static @Nullable String userIn(@Nullable Object attribute) {
+        return attribute instanceof SecurityContext context && context.getAuthentication() != null
+                ? String.valueOf(context.getAuthentication().getName())
+                : null;
+    }
 
     Login ofSession(String id) {
         return register(SESSION + id, new Login());

@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Detects the exchanges of WebFlux that invalidate their session or remove its user. Spring Security publishes no event for them.
+ * Detects the exchanges of WebFlux that invalidate their session, or remove or replace its user. Spring Security publishes no event for them.
  * The filter loads no session itself.
  */
 final class ReactiveLogouts implements WebFilter, Ordered {
@@ -47,12 +47,13 @@ final class ReactiveLogouts implements WebFilter, Ordered {
                 .orElse(List.of());
     }
 
-    private static boolean hasUser(WebSession session) {
-        return session.getAttribute(Logins.SECURITY_CONTEXT) != null;
+    private static @Nullable String userOf(WebSession session) {
+        return Logins.userIn(session.getAttribute(Logins.SECURITY_CONTEXT));
     }
 
     /** A session as an exchange first saw it. */
-    private record Seen(WebSession session, String id, boolean hadUser, Login login) {}
+    private record Seen(
+            WebSession session, String id, @Nullable String user, Login login) {}
 
     private final class Visit extends ServerWebExchangeDecorator {
 
@@ -69,7 +70,7 @@ final class ReactiveLogouts implements WebFilter, Ordered {
             return super.getSession().doOnNext(session -> {
                 if (seen == null) {
                     String id = session.getId();
-                    seen = new Seen(session, id, hasUser(session), logins.ofSession(id));
+                    seen = new Seen(session, id, userOf(session), logins.ofSession(id));
                 }
             });
         }
@@ -80,7 +81,8 @@ final class ReactiveLogouts implements WebFilter, Ordered {
             if (first == null || !finished.compareAndSet(false, true)) {
                 return;
             }
-            if (first.session().isExpired() || (first.hadUser() && !hasUser(first.session()))) {
+            if (first.session().isExpired()
+                    || (first.user() != null && !first.user().equals(userOf(first.session())))) {
                 first.login().end();
             } else {
                 first.login().move(first.id(), first.session().getId());

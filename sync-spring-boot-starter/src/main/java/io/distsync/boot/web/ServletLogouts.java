@@ -16,7 +16,7 @@ import org.springframework.core.Ordered;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Detects the requests that invalidate their session or remove its user. A session listener would also report an expiry, and would
+ * Detects the requests that invalidate their session, or remove or replace its user. A session listener would also report an expiry, and would
  * miss the sessions of Spring Session.
  */
 final class ServletLogouts extends OncePerRequestFilter implements Ordered {
@@ -78,16 +78,13 @@ final class ServletLogouts extends OncePerRequestFilter implements Ordered {
         return request.getAttribute(VISIT) instanceof Visit visit ? visit.logins(request) : List.of();
     }
 
-    private enum State {
-        INVALID,
-        ANONYMOUS,
-        AUTHENTICATED;
+    private record State(boolean isValid, @Nullable String user) {
 
         static State of(HttpSession session) {
             try {
-                return session.getAttribute(Logins.SECURITY_CONTEXT) == null ? ANONYMOUS : AUTHENTICATED;
+                return new State(true, Logins.userIn(session.getAttribute(Logins.SECURITY_CONTEXT)));
             } catch (IllegalStateException invalidated) {
-                return INVALID;
+                return new State(false, null);
             }
         }
     }
@@ -114,7 +111,7 @@ final class ServletLogouts extends OncePerRequestFilter implements Ordered {
                 result.add(first.login());
             }
             Principal user = request.getUserPrincipal();
-            if (user != null && (first == null || State.of(first.session()) != State.AUTHENTICATED)) {
+            if (user != null && (first == null || State.of(first.session()).user() == null)) {
                 result.add(logins.ofUser(user.getName()));
             }
             return result;
@@ -126,7 +123,7 @@ final class ServletLogouts extends OncePerRequestFilter implements Ordered {
                 return;
             }
             State now = State.of(first.session());
-            if (now == State.INVALID || (now == State.ANONYMOUS && first.state() == State.AUTHENTICATED)) {
+            if (!now.isValid() || (first.state().user() != null && !now.equals(first.state()))) {
                 first.login().end();
             } else {
                 first.login().move(first.id(), first.session().getId());

@@ -69,6 +69,8 @@ class StreamLogoutTest {
 
     private static final UserDetails ADA =
             User.withUsername("ada").password("{noop}secret").build();
+    private static final UserDetails BOB =
+            User.withUsername("bob").password("{noop}secret").build();
 
     @Nested
     class OnMvc extends MvcCases {
@@ -150,6 +152,17 @@ class StreamLogoutTest {
             visitor.post("/logout", "");
 
             assertThat(news.end()).succeedsWithin(BOUND);
+        }
+
+        @Test
+        void loginOfAnotherUserEndsTheStreamsOfTheSession() {
+            Visitor visitor = logIn(new Visitor(context));
+            Followed news = visitor.follow("/news");
+
+            visitor.post("/login", "username=bob&password=secret");
+
+            assertThat(news.end()).succeedsWithin(BOUND);
+            assertReceives(visitor.follow("/news"));
         }
 
         @Test
@@ -262,7 +275,7 @@ class StreamLogoutTest {
 
         @Bean
         InMemoryUserDetailsManager users() {
-            return new InMemoryUserDetailsManager(ADA);
+            return new InMemoryUserDetailsManager(ADA, BOB);
         }
 
         @Bean
@@ -325,7 +338,7 @@ class StreamLogoutTest {
         WebFilterChainProxy security() {
             return new WebFilterChainProxy(ServerHttpSecurity.http()
                     .authenticationManager(new UserDetailsRepositoryReactiveAuthenticationManager(
-                            new MapReactiveUserDetailsService(ADA)))
+                            new MapReactiveUserDetailsService(ADA, BOB)))
                     .authorizeExchange(exchanges -> exchanges.anyExchange().authenticated())
                     .formLogin(Customizer.withDefaults())
                     .csrf(csrf -> csrf.disable())
