@@ -146,7 +146,7 @@ public final class FiguresPage {
                         .flatMap(List::stream)
                         .filter(peak -> inTable.contains(peak.factor()))
                         .map(Peak.Result::markdown));
-        Files.writeString(CHARTS.resolve("overload.svg"), Charts.byLoad(inChart));
+        Files.writeString(PAGES.resolve("performance-overload.svg"), Charts.byLoad(inChart));
     }
 
     private List<Peak.Result> peaks(Peak.Client client, List<Double> factors) {
