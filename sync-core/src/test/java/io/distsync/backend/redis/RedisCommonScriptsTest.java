@@ -341,11 +341,14 @@ class RedisCommonScriptsTest extends RedisTestCase {
         return switch (random.nextInt(20)) {
             case 0 -> Selection.keys("other", "missing");
             case 1 -> new Range("q/", "q/" + "%019d".formatted(random.nextInt(300)), limit, Order.DESCENDING);
-            case 2 -> new Range("", null, limit, random.nextBoolean() ? Order.ASCENDING : Order.DESCENDING);
+            case 2 ->
+                new Range(
+                        "",
+                        limit > 4 ? null : "q".repeat(limit % 2),
+                        limit == 4 ? 1_000 : limit,
+                        random.nextBoolean() ? Order.ASCENDING : Order.DESCENDING);
             case 3 -> Selection.first("q/", limit);
             case 4, 5, 6 -> Selection.none();
-            case 7 ->
-                new Range("", random.nextBoolean() ? "" : "q", random.nextBoolean() ? limit : 1_000, Order.ASCENDING);
             default -> Selection.last(random.nextBoolean() ? "q" : "q/", limit);
         };
     }
