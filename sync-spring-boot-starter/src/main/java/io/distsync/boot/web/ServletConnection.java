@@ -141,9 +141,9 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     /** Tomcat dispatches to the error page unless this very callback completes the response. */
     @Override
     public void onError(AsyncEvent event) {
-        if (closed.get()) {
-            complete();
-        }
+        closed.set(true);
+        awaitWrite();
+        complete();
         stream.end();
     }
 
