@@ -7,15 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Answers;
 import io.distsync.backend.Change;
+import io.distsync.backend.Commit;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
+import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +41,8 @@ class KafkaPacingTest extends KafkaBackendTestBase {
 
     @Test
     void heldCommitsAreInFlightAndArriveInOrderAfterTheWindow() {
-        commitMany(FREQUENT + 3, 1);
+        startPacing();
+        commitMany(3, 1);
 
         assertThat(awaitRecords(KAFKA_TOPIC, FREQUENT)).hasSize(FREQUENT);
         eventually().until(() -> broadcast(backend).pending() == 3);
@@ -51,7 +57,8 @@ class KafkaPacingTest extends KafkaBackendTestBase {
 
     @Test
     void closeSendsTheHeldCommits() {
-        commitMany(FREQUENT + 3, 1);
+        startPacing();
+        commitMany(3, 1);
 
         backend.close();
 
@@ -62,8 +69,7 @@ class KafkaPacingTest extends KafkaBackendTestBase {
 
     @Test
     void nodeHoldsAtMostTwelveMebibytes() {
-        commitMany(FREQUENT, 1);
-        eventually().until(() -> broadcast(backend).pending() == 0);
+        startPacing();
 
         commitMany(14, 1 << 20);
 
@@ -78,6 +84,27 @@ class KafkaPacingTest extends KafkaBackendTestBase {
         commitMany(FREQUENT + 1, 1);
 
         assertThat(records(KAFKA_TOPIC)).extracting(RecordFormat::change).isEqualTo(committed);
+    }
+
+    /** Outruns the broker with bursts to other topics. Ends with {@code FREQUENT} acknowledged commits, and an empty window. */
+    private void startPacing() {
+        AtomicInteger count = new AtomicInteger();
+        List<Mutation> put = List.of(Mutation.put("a", Payload.ofBytes(new byte[1])));
+        eventually().until(() -> {
+            Stream.generate(() -> backend.commit(Commit.of(
+                            topic + "-" + count.incrementAndGet(),
+                            new RequestId(1, 1),
+                            Version.ABSENT,
+                            List.of(),
+                            put)))
+                    .limit(20)
+                    .toList()
+                    .forEach(Answers::answer);
+            return windows.pendingTasks() > 0;
+        });
+        commitMany(FREQUENT, 1);
+        windows.advance(Pacer.WINDOW);
+        eventually().until(() -> broadcast(backend).pending() == 0);
     }
 
     private void commitMany(int count, int bytes) {
