@@ -76,7 +76,13 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.codec.Json$Reading tools.jackson.databind.ObjectReader.readValue",
                         "io.distsync.internal.codec.Json$Writing tools.jackson.databind.ObjectWriter.writeValue",
                         "io.distsync.internal.codec.Outline tools.jackson.databind.ObjectWriter.writeValue",
+                        // The image builder resolves these lookups, because their arguments are constants.
+                        "io.distsync.internal.codec.MapperSettings java.lang.Class.getMethod",
+                        "io.distsync.internal.codec.MapperSettings java.lang.reflect.Method.invoke",
+                        // Only compared with another loader.
+                        "io.distsync.internal.thread.DaemonThreads java.lang.ClassLoader.getSystemClassLoader",
                         // Unregistered fields and setters are treated as absent.
+                        "io.distsync.internal.value.FlatValue$1 java.lang.reflect.Field.getType",
                         "io.distsync.internal.value.Classes java.lang.Class.getClassLoader",
                         "io.distsync.internal.value.Classes java.lang.Class.getDeclaredConstructor",
                         "io.distsync.internal.value.Classes java.lang.Class.getMethod",
