@@ -4,7 +4,7 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Payload;
-import io.distsync.internal.recipe.cache.InvalidationMessages;
+import io.distsync.internal.service.InvalidationMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.distsync.internal.recipe.cache;
+package io.distsync.internal.service;
 
 import io.distsync.backend.Payload;
 import java.time.Duration;
