@@ -47,8 +47,9 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
             MethodParameter returned,
             HttpServletRequest request,
             HttpServletResponse response,
+            boolean usesConverters,
             Supplier<JsonMapper> mapper) {
-        super(convertersOf(request), valueTypeOf(returned));
+        super(usesConverters ? convertersOf(request) : List.of(), valueTypeOf(returned));
         this.returned = returned;
         this.request = new ServletServerHttpRequest(request);
         this.response = new ServletServerHttpResponse(response);

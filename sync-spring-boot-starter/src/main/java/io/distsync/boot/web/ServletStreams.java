@@ -28,10 +28,12 @@ import tools.jackson.databind.json.JsonMapper;
 final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturnValueHandler {
 
     private final OpenStreams streams;
+    private final boolean usesConverters;
     private final Supplier<JsonMapper> mapper;
 
-    ServletStreams(OpenStreams streams, Supplier<JsonMapper> mapper) {
+    ServletStreams(OpenStreams streams, boolean usesConverters, Supplier<JsonMapper> mapper) {
         this.streams = streams;
+        this.usesConverters = usesConverters;
         this.mapper = mapper;
     }
 
@@ -75,7 +77,7 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
         OpenStreams.Stream stream = streams.open(
                 source,
                 request.getHeader(OpenStreams.LAST_EVENT_ID),
-                new ServletJson(type, request, response, mapper),
+                new ServletJson(type, request, response, usesConverters, mapper),
                 ServletLogouts.loginsOf(request));
         try {
             ShallowEtagHeaderFilter.disableContentCaching(request);

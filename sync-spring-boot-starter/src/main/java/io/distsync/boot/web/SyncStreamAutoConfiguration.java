@@ -2,6 +2,7 @@ package io.distsync.boot.web;
 
 import io.distsync.time.Scheduler;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -25,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @AutoConfiguration
 @ConditionalOnWebApplication
-@EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamAgeProperties.class})
+@EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamResponseProperties.class})
 public final class SyncStreamAutoConfiguration {
 
     /** Depends on no other bean, because a server creates the filters early and hides the cause of their failures. */
@@ -35,8 +36,8 @@ public final class SyncStreamAutoConfiguration {
     }
 
     @Bean
-    OpenStreams syncStreams(SyncStreamProperties properties, SyncStreamAgeProperties age) {
-        return new OpenStreams(properties.keepAlive(), age.maxAge(), Scheduler.threaded("distsync-streams"));
+    OpenStreams syncStreams(SyncStreamProperties properties, SyncStreamResponseProperties responses) {
+        return new OpenStreams(properties.keepAlive(), responses.getMaxAge(), Scheduler.threaded("distsync-streams"));
     }
 
     private static Supplier<JsonMapper> mapper(ObjectProvider<JsonMapper> mappers) {
@@ -60,8 +61,9 @@ public final class SyncStreamAutoConfiguration {
     static class ServletConfiguration {
 
         @Bean
-        ServletStreams syncServletStreams(OpenStreams streams, ObjectProvider<JsonMapper> mappers) {
-            return new ServletStreams(streams, mapper(mappers));
+        ServletStreams syncServletStreams(
+                OpenStreams streams, ObjectProvider<JsonMapper> mappers, SyncStreamResponseProperties responses) {
+            return new ServletStreams(streams, responses.isUseConverters(), mapper(mappers));
         }
 
         @Bean
@@ -97,15 +99,18 @@ public final class SyncStreamAutoConfiguration {
         /** A {@code CodecCustomizer} would also reach clients, and would miss an application with {@code @EnableWebFlux}. */
         @Bean
         static BeanPostProcessor syncReactiveStreams(
-                ObjectProvider<OpenStreams> streams, ObjectProvider<JsonMapper> mappers) {
+                ObjectProvider<OpenStreams> streams,
+                ObjectProvider<JsonMapper> mappers,
+                ObjectProvider<SyncStreamResponseProperties> responses) {
             return new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
                     if (bean instanceof ServerCodecConfigurer codecs) {
+                        boolean usesCodecs = responses.getObject().isUseConverters();
                         codecs.customCodecs()
                                 .register(new ReactiveStreams(
                                         streams.getObject(),
-                                        SingletonSupplier.of(codecs::getWriters),
+                                        usesCodecs ? SingletonSupplier.of(codecs::getWriters) : List::of,
                                         mapper(mappers)));
                     }
                     return bean;

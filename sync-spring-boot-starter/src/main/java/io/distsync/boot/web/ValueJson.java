@@ -37,7 +37,7 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     abstract Function<Object, byte[]> bind(W writer, ResolvableType type, MediaType mediaType);
 
-    /** Returns a writer on the application's {@code JsonMapper}, for the values whose plain response is not JSON. */
+    /** Returns a writer on the application's {@code JsonMapper}, for the values that no other writer turns into JSON. */
     abstract W fallback();
 
     @Override

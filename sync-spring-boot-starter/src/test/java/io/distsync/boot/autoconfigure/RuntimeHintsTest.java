@@ -26,8 +26,8 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
-import io.distsync.boot.web.SyncStreamAgeProperties;
 import io.distsync.boot.web.SyncStreamProperties;
+import io.distsync.boot.web.SyncStreamResponseProperties;
 import io.lettuce.core.RedisClient;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
@@ -124,7 +124,7 @@ class RuntimeHintsTest {
     }
 
     /** The context of this test is no web application, so the auto-configuration of streams does not apply. */
-    @EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamAgeProperties.class})
+    @EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamResponseProperties.class})
     static class PropertiesOfWebApplications {}
 
     /** Uses reflection, because Spring Framework 7.1 has renamed the type that generates names. */

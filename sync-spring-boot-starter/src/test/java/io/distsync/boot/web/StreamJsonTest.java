@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -46,6 +47,7 @@ class StreamJsonTest {
 
     private static final List<String> FORMS =
             List.of("whole", "view", "entity", "later", "generic", "inherited", "untyped", "subclass");
+    private static final String WITHOUT_CONVERTERS = "sync.streams.use-converters=false";
     private static final Employee ZOE = new Employee("Zoë", 90_000);
     private static final List<Asset> ASSETS = List.of(new Desk(3));
     private static final JsonMapper DISCREET =
@@ -55,6 +57,16 @@ class StreamJsonTest {
     @ValueSource(strings = {"default", "own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
     @DisplayName("F65: a value has the JSON of a plain response in Spring MVC")
     void valuesEqualThePlainResponsesOfMvc(String setup) throws IOException {
+        compare(mvc(setup).run());
+    }
+
+    @Test
+    void mapperBeanWritesTheValuesOfMvcOnRequest() throws IOException {
+        assertJsonOfTheMapperBean(
+                mvc("Jackson 2").properties(WITHOUT_CONVERTERS).run());
+    }
+
+    private static SpringApplicationBuilder mvc(String setup) {
         WebMvcConfigurer configurer = new WebMvcConfigurer() {
             @Override
             public void configureMessageConverters(HttpMessageConverters.ServerBuilder converters) {
@@ -63,7 +75,7 @@ class StreamJsonTest {
                 }
             }
         };
-        compare(application(configurer).run());
+        return application(configurer);
     }
 
     private static HttpMessageConverter<?> converter(String setup) {
@@ -92,7 +104,17 @@ class StreamJsonTest {
     @ValueSource(strings = {"default", "own mapper", "Jackson 2"})
     @DisplayName("F65: a value has the JSON of a plain response in WebFlux")
     void valuesEqualThePlainResponsesOfWebFlux(String setup) throws IOException {
-        compare(WebFluxApplications.run(application(new BeanPostProcessor() {
+        compare(WebFluxApplications.run(webFlux(setup)));
+    }
+
+    @Test
+    @FullBuildTest
+    void mapperBeanWritesTheValuesOfWebFluxOnRequest() throws IOException {
+        assertJsonOfTheMapperBean(WebFluxApplications.run(webFlux("own mapper").properties(WITHOUT_CONVERTERS)));
+    }
+
+    private static SpringApplicationBuilder webFlux(String setup) {
+        return application(new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 if (bean instanceof ServerCodecConfigurer codecs && !setup.equals("default")) {
@@ -104,7 +126,7 @@ class StreamJsonTest {
                 }
                 return bean;
             }
-        })));
+        });
     }
 
     private static SpringApplicationBuilder application(Object setup) {
@@ -127,6 +149,16 @@ class StreamJsonTest {
                             visitor.follow("/stream/" + form).tab().values().get("key")));
 
             assertThat(streamed).isEqualTo(plain);
+        }
+    }
+
+    private static void assertJsonOfTheMapperBean(ConfigurableApplicationContext context) throws IOException {
+        try (context;
+                Visitor visitor = new Visitor(context)) {
+            assertThat(visitor.get("/plain/whole").body()).contains("firstName");
+            assertThat(visitor.follow("/stream/whole").tab().values())
+                    .containsEntry("key", "{\"first_name\":\"Zoë\",\"salary\":90000}");
+            assertThat(visitor.follow("/stream/view").tab().values()).containsEntry("key", "{\"first_name\":\"Zoë\"}");
         }
     }
 
