@@ -29,8 +29,13 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
+import io.lettuce.core.ConnectionFuture;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.codec.RedisCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,6 +225,27 @@ class RedisServerCheckTest extends RedisTestCase {
             assertThatThrownBy(() -> answer(answer(call))).isInstanceOf(RejectedException.class);
         } finally {
             log.detachAppender(caller);
+        }
+    }
+
+    @Test
+    void rejectionIsReportedIfTheDriverHidesItOnOneConnection() {
+        RedisClient hiding = new RedisClient(driver.getResources(), new RedisURI()) {
+            @Override
+            public <K, V> ConnectionFuture<StatefulRedisConnection<K, V>> connectAsync(
+                    RedisCodec<K, V> codec, RedisURI address) {
+                throw new RedisConnectionException("Connection closed prematurely");
+            }
+        };
+        hiding.setOptions(RedisSyncBackend.safe(driver.getOptions()));
+        RedisURI uri = RedisURI.builder(RedisURI.create("127.0.0.1", server.port()))
+                .withAuthentication("nobody", "wrong")
+                .build();
+        try (hiding;
+                SyncBackend backend = RedisSyncBackend.builder(hiding, uri).build()) {
+            assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("WRONGPASS");
         }
     }
 

@@ -20,6 +20,7 @@ public final class HoldingBackend extends ForwardingSyncBackend {
     private final List<ChangeListener> held = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
     private volatile @Nullable Instant unreachableSince;
+    private volatile Map<String, String> details = Map.of();
 
     public HoldingBackend() {
         super(LocalSyncBackend.create());
@@ -42,6 +43,13 @@ public final class HoldingBackend extends ForwardingSyncBackend {
     /** Reports an outage, or its end for {@code null}. */
     public void markUnreachable(@Nullable Instant since) {
         unreachableSince = since;
+        details = Map.of();
+    }
+
+    /** Reports that the store refuses this node, until the next call of {@link #markUnreachable}. */
+    public void markRefused() {
+        details = Map.of(BackendInfo.REFUSED, "true");
+        unreachableSince = Instant.EPOCH;
     }
 
     @Override
@@ -57,6 +65,6 @@ public final class HoldingBackend extends ForwardingSyncBackend {
 
     @Override
     public BackendInfo info() {
-        return new BackendInfo("holding", true, super.info().maxPayloadBytes(), unreachableSince, Map.of());
+        return new BackendInfo("holding", true, super.info().maxPayloadBytes(), unreachableSince, details);
     }
 }

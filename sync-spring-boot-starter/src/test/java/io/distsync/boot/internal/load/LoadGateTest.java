@@ -266,14 +266,15 @@ class LoadGateTest {
                                     "sync.timeout=1m",
                                     "sync.lifecycle.load-wait=1h",
                                     "sync.lifecycle.load-stall-timeout=1d"));
-            assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
             eventually().untilAsserted(() -> assertThat(output).contains("but the store refuses this node"));
+            assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
 
             var loads = new PendingLoads(
                     context.getBeanFactory(),
                     () -> context.getBean(SyncService.class),
                     TimeSource::system,
                     PendingLoads.POLL);
+            eventually().until(() -> loads.running(loads.unfinished()).isEmpty());
             loads.poll(loads.unfinished());
             loads.poll(loads.unfinished());
             assertThat(loads.unfinished()).hasSize(2);
@@ -282,6 +283,24 @@ class LoadGateTest {
             awaitReady(context);
             context.close();
         }
+    }
+
+    @Test
+    @DisplayName("F37: a refusal outlasts a connection attempt that fails for another reason")
+    void refusalEndsWhenTheStoreAccepts() {
+        backend.hold();
+        backend.markRefused();
+        var context = start(Handle.class, "sync.lifecycle.load-stall-timeout=1d");
+        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+
+        backend.markUnreachable(Instant.EPOCH);
+        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+
+        backend.markUnreachable(null);
+        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+
+        backend.markUnreachable(Instant.EPOCH);
+        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
     }
 
     @Test

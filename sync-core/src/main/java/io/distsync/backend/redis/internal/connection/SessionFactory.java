@@ -4,6 +4,7 @@ import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.RejectedException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -54,7 +55,8 @@ public final class SessionFactory {
         CompletableFuture<StatefulRedisConnection<byte[], byte[]>> commands = connectFor(opening, connector::commands);
         CompletableFuture<StatefulRedisPubSubConnection<byte[], byte[]>> channels =
                 connectFor(opening, connector::channels);
-        CompletableFuture<Session> pending = commands.thenCombine(
+        CompletableFuture<Session> pending = commands.exceptionallyCompose(failure -> clearerFailure(failure, channels))
+                .thenCombine(
                         channels,
                         (first, second) -> connector
                                 .check()
@@ -83,6 +85,14 @@ public final class SessionFactory {
                         previous.channelConnection(),
                         previous.confirmations(),
                         reported.asSuccessorOf(previous.info(), recentlyConfirmed.getAsBoolean())));
+    }
+
+    /** Lettuce sometimes reports a refused handshake as a closed connection. The other connection then has the server's reply. */
+    private <C> CompletionStage<C> clearerFailure(Throwable failure, CompletionStage<?> other) {
+        CompletionStage<C> failed = CompletableFuture.failedFuture(failure);
+        return Failures.ofServer(serverName(), failure) instanceof RejectedException
+                ? failed
+                : other.thenCompose(opened -> failed);
     }
 
     private CompletableFuture<Session> withConfirmations(
