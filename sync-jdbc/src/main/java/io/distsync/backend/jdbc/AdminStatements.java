@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** The part of a {@link Dialect} that serves {@link JdbcAdmin}. Its reads never wait for a locked topic. */
+/** The part of a {@link Dialect} that serves {@code JdbcAdmin}. Its reads never wait for a locked topic. */
 interface AdminStatements {
 
     /**

@@ -5,7 +5,6 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.SyncException;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -33,9 +32,6 @@ final class Database {
     record Session(Connection connection, Dialect dialect) {}
 
     private static final Logger log = LoggerFactory.getLogger(Database.class);
-
-    /** Creating the schema takes longer than a call, and the node may wait for another node that is creating it. */
-    static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
@@ -108,8 +104,9 @@ final class Database {
             }
             connection.setAutoCommit(true);
             Dialect known = dialect;
-            setTimeout(connection, known == null ? SETUP_TIMEOUT : timeout);
-            Dialect opened = Dialect.open(connection, known == null ? settings : forKnownSchema.apply(known.schema()));
+            setTimeout(connection, known == null ? JdbcSettings.SETUP_TIMEOUT : timeout);
+            Dialect opened =
+                    PostgresSchema.open(connection, known == null ? settings : forKnownSchema.apply(known.schema()));
             moveTo(opened.identify(connection), connection).forEach(this::abort);
             setTimeout(connection, timeout);
             layout = opened.layout();
@@ -145,7 +142,8 @@ final class Database {
             connection.setAutoCommit(true);
             setTimeout(connection, timeout);
             Dialect known = dialect;
-            opened = Dialect.openIfReadOnly(connection, known == null ? settings : settings.boundTo(known.schema()));
+            opened = PostgresSchema.openIfReadOnly(
+                    connection, known == null ? settings : settings.boundTo(known.schema()));
             return opened == null ? Optional.empty() : Optional.of(new Session(connection, opened));
         } catch (SQLException e) {
             throw new BackendUnavailableException("cannot connect to the database: " + reason(e), e);
@@ -157,7 +155,7 @@ final class Database {
     }
 
     void recreateSchema() {
-        release(connect(SETUP_TIMEOUT, settings::withSchema).connection());
+        release(connect(JdbcSettings.SETUP_TIMEOUT, settings::withSchema).connection());
     }
 
     /** Returns the connections to another server, on which the node would watch other heads than those that it writes. */
@@ -260,19 +258,16 @@ final class Database {
                 : new BackendUnavailableException(message, error);
     }
 
-    /** Returns the first line of the message. Further lines may quote stored values. */
+    /** Describes an error without quoting stored values. */
     static String reason(SQLException error) {
-        String message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
-        return error.getCause() instanceof IOException cause
-                ? message + " (" + cause + ")"
-                : message + PostgresPooler.advice(error);
+        return PostgresDialect.reason(error);
     }
 
     private static void setTimeout(Connection connection, Duration timeout) throws SQLException {
         try {
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
         } catch (SQLFeatureNotSupportedException e) {
-            log.debug("The driver has no network timeout", e); // Dialect.open rejects its database
+            log.debug("The driver has no network timeout", e); // PostgresSchema.open rejects its database
         }
     }
 }

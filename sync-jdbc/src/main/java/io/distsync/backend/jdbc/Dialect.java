@@ -10,7 +10,6 @@ import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +52,7 @@ interface Dialect {
      */
     record Read(@Nullable Page page, boolean reportUse, Map<String, Payload> staged) {}
 
-    /** A commit that a group {@linkplain CommitGroups#admits admits}, with the stored name of its topic. */
+    /** A commit that {@code CommitGroups} admits, with the stored name of its topic. */
     record Put(String topic, Commit commit) {}
 
     /** The outcome of the renewal of one lease. */
@@ -101,28 +100,6 @@ interface Dialect {
         CONNECTION_LIMIT,
         TRANSIENT,
         PERMANENT
-    }
-
-    /**
-     * Checks the database of a new connection, prepares the connection, and creates the schema if the settings allow it.
-     *
-     * @throws JdbcSetupException if the database or its schema is unsuitable
-     */
-    static Dialect open(Connection connection, JdbcSettings settings) throws SQLException {
-        DatabaseMetaData database = connection.getMetaData();
-        String product = database.getDatabaseProductName();
-        if (!product.equals("PostgreSQL") || database.getDatabaseMajorVersion() < PostgresSchema.OLDEST_SERVER) {
-            throw new JdbcSetupException(
-                    JdbcSetupException.Problem.UNSUPPORTED_DATABASE,
-                    "distsync needs PostgreSQL " + PostgresSchema.OLDEST_SERVER + " or later, but the database is "
-                            + product + " " + database.getDatabaseProductVersion());
-        }
-        return PostgresSchema.open(connection, settings);
-    }
-
-    /** Checks the schema of a read-only server. Returns {@code null} if the server is writable. */
-    static @Nullable Dialect openIfReadOnly(Connection connection, JdbcSettings settings) throws SQLException {
-        return PostgresSchema.openIfReadOnly(connection, settings);
     }
 
     Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException;

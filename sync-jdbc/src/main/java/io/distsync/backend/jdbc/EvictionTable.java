@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/** The part of a {@link Dialect} that serves the {@link Outbox}. */
+/** The part of a {@link Dialect} that serves the {@code Outbox}. */
 interface EvictionTable {
 
     /** The messages of one transaction for one {@linkplain JdbcSettings#stored stored topic}. */

@@ -3,7 +3,7 @@ package io.distsync.backend.jdbc;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a backend. {@link JdbcSyncBackend.Builder} describes and validates them. */
+/** The settings of a backend. {@code JdbcSyncBackend.Builder} describes and validates them. */
 record JdbcSettings(
         String prefix,
         @Nullable String schema,
@@ -15,6 +15,9 @@ record JdbcSettings(
         boolean sweeps,
         @Nullable Duration explicitIdleTimeout,
         int maxPayloadBytes) {
+
+    /** Creating the schema takes longer than a call, and the node may wait for another node that is creating it. */
+    static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** Neither a prefix nor a topic name can contain this character. */
     private static final char SEPARATOR = '|';

@@ -52,7 +52,7 @@ final class JdbcSnapshot implements StaleSnapshot {
     }
 
     private static Duration timeout(JdbcSettings settings) {
-        return Collections.max(List.of(settings.timeout(), Database.SETUP_TIMEOUT));
+        return Collections.max(List.of(settings.timeout(), JdbcSettings.SETUP_TIMEOUT));
     }
 
     private static JdbcSnapshot begin(

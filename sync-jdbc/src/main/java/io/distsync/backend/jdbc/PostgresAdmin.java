@@ -136,7 +136,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
     @Override
     public Moment beginSnapshot(Connection connection) throws SQLException {
         String begin = BEGIN_SNAPSHOT + selectStart();
-        long deadline = System.nanoTime() + Database.SETUP_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + JdbcSettings.SETUP_TIMEOUT.toNanos();
         for (String sql = begin; System.nanoTime() - deadline < 0; sql = MOVE_STAGED + begin) {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(inSchema(sql));
@@ -152,7 +152,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
         }
         throw BackendUnavailableException.busy(
                 "the snapshot did not start, because staged events could not move within "
-                        + Database.SETUP_TIMEOUT.toSeconds()
+                        + JdbcSettings.SETUP_TIMEOUT.toSeconds()
                         + " s; a transaction holds their event store, or an import is still moving");
     }
 

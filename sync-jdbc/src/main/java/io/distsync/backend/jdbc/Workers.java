@@ -70,7 +70,7 @@ final class Workers {
     }
 
     <R> CompletableFuture<R> submitUrgent(String action, Effect effect, Database.Call<R> call) {
-        return submit(Kind.URGENT, action, effect, deadline() + Database.SETUP_TIMEOUT.toNanos(), call);
+        return submit(Kind.URGENT, action, effect, deadline() + JdbcSettings.SETUP_TIMEOUT.toNanos(), call);
     }
 
     /** Waits for an attempt, and throws its failure without a wrapper. */
