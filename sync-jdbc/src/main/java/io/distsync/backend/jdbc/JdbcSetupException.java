@@ -37,12 +37,22 @@ public final class JdbcSetupException extends NotAppliedException {
 
     private final Problem problem;
 
-    JdbcSetupException(Problem problem, String message) {
+    /**
+     * Creates an exception for a problem.
+     *
+     * @since 0.5.0
+     */
+    public JdbcSetupException(Problem problem, String message) {
         super(message);
         this.problem = problem;
     }
 
-    JdbcSetupException(Problem problem, String message, Throwable cause) {
+    /**
+     * Creates an exception for a problem that an error of the database has revealed.
+     *
+     * @since 0.5.0
+     */
+    public JdbcSetupException(Problem problem, String message, Throwable cause) {
         super(message, cause);
         this.problem = problem;
     }
