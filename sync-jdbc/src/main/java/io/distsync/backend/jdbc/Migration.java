@@ -1,5 +1,13 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.jdbc.internal.JdbcLogEvent;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.backend.jdbc.internal.connection.Database;
+import io.distsync.backend.jdbc.internal.connection.Lanes;
+import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.error.ServiceClosedException;
 import java.time.Duration;
 import java.util.Map;

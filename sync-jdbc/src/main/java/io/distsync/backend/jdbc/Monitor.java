@@ -1,6 +1,14 @@
 package io.distsync.backend.jdbc;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.jdbc.internal.JdbcLogEvent;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.backend.jdbc.internal.connection.Database;
+import io.distsync.backend.jdbc.internal.connection.Watchdog;
+import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.feed.Announcer;
+import io.distsync.backend.jdbc.internal.feed.Feeds;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;

@@ -2,6 +2,13 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.jdbc.internal.connection.Database;
+import io.distsync.backend.jdbc.internal.connection.HeadWriter;
+import io.distsync.backend.jdbc.internal.connection.Lanes;
+import io.distsync.backend.jdbc.internal.connection.SecondConnection;
+import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.StagingTable;
+import io.distsync.backend.jdbc.internal.feed.Announcer;
 import io.distsync.error.NotAppliedException;
 import io.distsync.time.Scheduler;
 import java.time.Duration;

@@ -2,6 +2,11 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.Lease;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.backend.jdbc.internal.connection.ConnectionPool;
+import io.distsync.backend.jdbc.internal.connection.Database;
+import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,6 +2,10 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.backend.jdbc.internal.JdbcLogEvent;
+import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.feed.Announcer;
 import io.distsync.error.ServiceClosedException;
 import java.time.Duration;
 import java.util.List;

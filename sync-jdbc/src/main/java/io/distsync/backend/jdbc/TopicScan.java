@@ -2,6 +2,8 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.version.Limits;

@@ -17,6 +17,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Turns.Place;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;

@@ -9,6 +9,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.jdbc.JdbcSetupException.Problem;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;

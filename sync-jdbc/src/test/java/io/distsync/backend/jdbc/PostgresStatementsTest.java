@@ -20,6 +20,8 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.jdbc.PostgresNodes.Node;
+import io.distsync.backend.jdbc.internal.dialect.LogRecord;
+import io.distsync.backend.jdbc.internal.feed.Notice;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphore;
 import io.distsync.semaphore.SyncSemaphores;

@@ -14,6 +14,7 @@ import io.distsync.FeedStatus;
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.postgres.PostgresServer;

@@ -12,6 +12,7 @@ import io.distsync.DistributedSync;
 import io.distsync.backend.Page;
 import io.distsync.backend.Turns;
 import io.distsync.backend.jdbc.PostgresNodes.Node;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;

@@ -8,6 +8,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
+import io.distsync.backend.jdbc.internal.connection.Lanes;
 import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Protocol;
