@@ -10,18 +10,22 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.distsync.backend.jdbc.JdbcSetupException;
+import java.util.List;
 
-/** Keeps this module to the public API, as an outside module would be. */
+/** Keeps this module to the public API, as an outside module would be, and the parts of the backend in their order. */
 @AnalyzeClasses(
         packages = {"io.distsync.backend.jdbc", "io.distsync.boot.jdbc", "io.distsync.transaction.jdbc"},
         importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow") // The engine of ArchUnit ignores the tags of Jupiter.
 class JdbcArchitectureTest {
 
+    private static final String JDBC = "io.distsync.backend.jdbc";
+
     @ArchTest
     static final ArchRule backendDependsOnTheSpiAndTheDriverOnly = classes()
             .that()
-            .resideInAPackage("io.distsync.backend.jdbc")
+            .resideInAPackage(JDBC + "..")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -31,13 +35,37 @@ class JdbcArchitectureTest {
                     "org.jspecify..",
                     "org.postgresql..",
                     "io.distsync.backend",
-                    "io.distsync.backend.jdbc",
+                    JDBC + "..",
                     "io.distsync.backend.support",
                     "io.distsync.error",
                     "io.distsync.logging",
                     "io.distsync.time",
                     "io.distsync.version")
             .because("a backend knows neither Spring, the service, the recipes nor another backend");
+
+    @ArchTest
+    static final ArchRule sharedTypesStandAlone = noClasses()
+            .that()
+            .resideInAPackage(JDBC + ".internal")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(JDBC, JDBC + ".internal.*")
+            .because("every part may use them, so a dependency would create a cycle");
+
+    @ArchTest
+    static final ArchRule dialectStandsAlone = new Part(JDBC, "dialect").mayUse(List.of());
+
+    @ArchTest
+    static final ArchRule postgresUsesTheDialect =
+            new Part(JDBC, "postgres").mayUse(List.of("dialect"), JdbcSetupException.class);
+
+    @ArchTest
+    static final ArchRule connectionsUseTheDialectAndPostgres =
+            new Part(JDBC, "connection").mayUse(List.of("dialect", "postgres"), JdbcSetupException.class);
+
+    @ArchTest
+    static final ArchRule feedUsesConnectionsAndTheDialect =
+            new Part(JDBC, "feed").mayUse(List.of("connection", "dialect"));
 
     @ArchTest
     static final ArchRule internalsOfOtherModulesStayOut = noClasses()
