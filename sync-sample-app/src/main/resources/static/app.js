@@ -672,7 +672,7 @@ async function sendChange(line, method, path, { body, next } = {}) {
 }
 
 function askForCorrection() {
-  reply('send-message', 'Not sent: please correct the marked field.', 'bad',
+  reply('put-message', 'Not sent: please correct the marked field.', 'bad',
     () => document.querySelector('[aria-invalid=true]') ? null : 'The field is corrected.');
 }
 
@@ -712,38 +712,38 @@ onClickOnce('burst', async () => {
   }
 });
 
-$('send-form').addEventListener('submit', async (event) => {
+$('put-form').addEventListener('submit', async (event) => {
   event.preventDefault();
   const at = absolute(event.timeStamp);
   ['counter', 'note'].forEach((field) => setFieldError(field, ''));
-  const counter = parseWholeNumber($('send-counter').value);
+  const counter = parseWholeNumber($('put-counter').value);
   if (counter === null || counter > LONG_MAX || counter < -LONG_MAX - 1n) {
     setFieldError('counter', counter === null ? 'Please enter a whole number, such as 1,000.'
       : `Please enter a number from ${integers.format(-LONG_MAX - 1n)} to ${integers.format(LONG_MAX)}.`);
     askForCorrection();
-    $('send-counter').focus();
+    $('put-counter').focus();
     return;
   }
   // JSON.stringify cannot serialize a BigInt.
-  const body = `{"counter":${counter},"note":${JSON.stringify($('send-note').value)}}`;
-  const result = await sendChange('send-message', 'PUT', 'api/state', { body });
+  const body = `{"counter":${counter},"note":${JSON.stringify($('put-note').value)}}`;
+  const result = await sendChange('put-message', 'PUT', 'api/state', { body });
   if (result) {
     broadcastClick([{ key: keyOf(result.json), at }]);
-    confirmChange('send-message', `Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
+    confirmChange('put-message', `Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
   }
 });
 
 $('delete').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
-  const result = await sendChange('send-message', 'DELETE', 'api/state');
+  const result = await sendChange('put-message', 'DELETE', 'api/state');
   if (result && !result.json.deleted) {
-    reply('send-message', 'There was nothing to delete.');
+    reply('put-message', 'There was nothing to delete.');
   } else if (result) {
     const { state } = result.json;
     if (!state.present) {
       broadcastClick([{ key: keyOf(state), at }]);
     }
-    confirmChange('send-message', 'Deleted', at, result.onNodeMs);
+    confirmChange('put-message', 'Deleted', at, result.onNodeMs);
   }
 });
 
@@ -794,20 +794,20 @@ function showStep(step, token, outcome, level) {
 }
 
 for (const field of ['counter', 'note']) {
-  $(`send-${field}`).addEventListener('input', () => setFieldError(field, ''));
+  $(`put-${field}`).addEventListener('input', () => setFieldError(field, ''));
 }
 
-$('send-note').addEventListener('input', () => {
-  $('send-note-length').textContent = `${integers.format($('send-note').value.length)} / 1,000`;
+$('put-note').addEventListener('input', () => {
+  $('put-note-length').textContent = `${integers.format($('put-note').value.length)} / 1,000`;
 });
 
 /** Shows or clears the error of a form field. Returns whether the field exists. */
 function setFieldError(field, message) {
-  const input = $(`send-${field}`);
+  const input = $(`put-${field}`);
   if (!input) {
     return false;
   }
-  $(`send-${field}-error`).textContent = message;
+  $(`put-${field}-error`).textContent = message;
   input.setAttribute('aria-invalid', message !== '');
   return true;
 }

@@ -59,9 +59,9 @@ final class StateController {
     }
 
     @PutMapping("/state")
-    ResponseEntity<StateView> send(@RequestBody StateRequest request) {
+    ResponseEntity<StateView> put(@RequestBody StateRequest request) {
         AppState state = request.toState();
-        return timed("send", () -> view.of(updater.send(state)));
+        return timed("send", () -> view.of(updater.put(state)));
     }
 
     @DeleteMapping("/state")

@@ -28,7 +28,7 @@ final class StateUpdater {
     }
 
     /** Replaces the state unconditionally. */
-    Versioned<AppState> send(AppState next) {
+    Versioned<AppState> put(AppState next) {
         return state.put(next);
     }
 

@@ -138,10 +138,10 @@ class LivePageTest {
     @Test
     void markupInANoteIsShownAsText() {
         String note = "<script>document.title='taken'</script><img src=x onerror=\"document.title='taken'\">";
-        browser.type("send-counter", "7");
-        browser.type("send-note", note);
+        browser.type("put-counter", "7");
+        browser.type("put-note", note);
 
-        browser.click("send");
+        browser.click("put");
 
         browser.awaitText("note", note);
         browser.awaitText("counter", "7");
@@ -160,7 +160,7 @@ class LivePageTest {
         browser.await(driver -> newest("what").equals("deleted"));
 
         browser.click("delete");
-        browser.awaitText("send-message", "There was nothing to delete.");
+        browser.awaitText("put-message", "There was nothing to delete.");
 
         browser.click("increment");
         browser.awaitText("counter", "1");
@@ -170,8 +170,8 @@ class LivePageTest {
     @Test
     @FullBuildTest
     void numbersBeyondDoublePrecisionAreShownExactly() {
-        browser.type("send-counter", "9223372036854775806");
-        browser.click("send");
+        browser.type("put-counter", "9223372036854775806");
+        browser.click("put");
         browser.awaitText("counter", "9,223,372,036,854,775,806");
 
         browser.click("increment");
@@ -186,20 +186,20 @@ class LivePageTest {
     @Test
     @FullBuildTest
     void invalidFieldIsMarked() {
-        browser.type("send-counter", "a lot");
-        browser.click("send");
-        browser.awaitText("send-counter-error", "Please enter a whole number, such as 1,000.");
-        browser.awaitText("send-message", "Not sent: please correct the marked field.");
+        browser.type("put-counter", "a lot");
+        browser.click("put");
+        browser.awaitText("put-counter-error", "Please enter a whole number, such as 1,000.");
+        browser.awaitText("put-message", "Not sent: please correct the marked field.");
 
-        browser.type("send-counter", "9,223,372,036,854,775,808");
-        browser.click("send");
+        browser.type("put-counter", "9,223,372,036,854,775,808");
+        browser.click("put");
         browser.awaitText(
-                "send-counter-error",
+                "put-counter-error",
                 "Please enter a number from -9,223,372,036,854,775,808 to 9,223,372,036,854,775,807.");
 
-        browser.type("send-counter", "5");
-        browser.awaitText("send-counter-error", "");
-        browser.click("send");
+        browser.type("put-counter", "5");
+        browser.awaitText("put-counter-error", "");
+        browser.click("put");
         browser.awaitText("counter", "5");
     }
 
@@ -217,8 +217,8 @@ class LivePageTest {
         shown.put("-9,223,372,036,854,775,808", "-9,223,372,036,854,775,808");
 
         shown.forEach((typed, counter) -> {
-            browser.type("send-counter", typed);
-            browser.click("send");
+            browser.type("put-counter", typed);
+            browser.click("put");
             browser.awaitText("counter", counter);
         });
     }
@@ -227,9 +227,9 @@ class LivePageTest {
     @FullBuildTest
     void ambiguousNumbersAreNotSent() {
         for (String typed : List.of("1,5", "1.000", "1,0000", "1,000 000", "1e3", "-", "1,", "")) {
-            browser.type("send-counter", typed);
-            browser.click("send");
-            browser.awaitText("send-counter-error", "Please enter a whole number, such as 1,000.");
+            browser.type("put-counter", typed);
+            browser.click("put");
+            browser.awaitText("put-counter-error", "Please enter a whole number, such as 1,000.");
         }
         assertThat(api.get("/api/state").counter()).isEqualTo(10);
     }

@@ -1,6 +1,5 @@
 package io.distsync.sample.checkout;
 
-import io.distsync.SyncService;
 import io.distsync.sample.InvalidInputException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +37,10 @@ final class CheckoutController {
 
     record Receipt(long id) {}
 
-    private final SyncService sync;
     private final @Nullable Checkout checkout;
     private final @Nullable Ledger ledger;
 
-    CheckoutController(SyncService sync, ObjectProvider<Checkout> checkout, ObjectProvider<Ledger> ledger) {
-        this.sync = sync;
+    CheckoutController(ObjectProvider<Checkout> checkout, ObjectProvider<Ledger> ledger) {
         this.checkout = checkout.getIfAvailable();
         this.ledger = ledger.getIfAvailable();
     }
@@ -66,11 +63,9 @@ final class CheckoutController {
         return new Receipt(requireCheckout().place(customer, quantity, payment));
     }
 
-    /** An ordinary update needs no transaction. It waits while an order has locked the stock. */
     @PostMapping("/deliveries")
     Stock deliver() {
-        requireCheckout();
-        return sync.optimisticUpdate(Stock.class, Stock::plusDelivery).value();
+        return requireCheckout().deliver();
     }
 
     @ExceptionHandler
