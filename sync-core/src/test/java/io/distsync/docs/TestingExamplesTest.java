@@ -42,10 +42,11 @@ class TestingExamplesTest {
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncService one = SyncService.using(store);
                 SyncService other = SyncService.using(store);
-                DistributedSync<AppState> view = other.sync(AppState.class)) {
-            one.optimisticUpdate(AppState.class, state -> state.plus(1));
+                DistributedSync<AppState> writer = one.sync(AppState.class);
+                DistributedSync<AppState> reader = other.sync(AppState.class)) {
+            writer.update(state -> state.plus(1));
 
-            assertThat(view.get().counter()).isEqualTo(1);
+            assertThat(reader.get().counter()).isEqualTo(1);
         }
     }
 }

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterEach;
@@ -80,12 +79,18 @@ class UpdateExamplesTest {
 
     @Test
     void updates() {
-        Versioned<AppState> updated = service.optimisticUpdate(AppState.class, state -> state.plus(1));
-        Optional<Versioned<AppState>> stored = service.fetchLatest(AppState.class);
-        boolean deleted = service.delete(AppState.class);
+        DistributedSync<AppState> state = service.sync(AppState.class);
+        state.onChange(change -> show(change.value()));
+        state.put(new AppState(1, "first"));
+        Versioned<AppState> updated = state.update(current -> current.plus(1));
+        AppState now = state.get();
 
-        assertThat(stored).contains(updated);
-        assertThat(deleted).isTrue();
+        assertThat(now).isEqualTo(new AppState(2, "first"));
+        assertThat(cluster.node().fetchLatest(AppState.class)).contains(updated);
+        eventually().untilAsserted(() -> assertThat(List.copyOf(shown)).containsExactly(new AppState(1, "first"), now));
+
+        assertThat(service.delete(AppState.class)).isTrue();
+        assertThat(state.get()).isEqualTo(new AppState());
         assertThat(cluster.stored(AppState.class)).isEmpty();
     }
 
@@ -209,8 +214,9 @@ class UpdateExamplesTest {
 
     @Test
     void errors() {
+        DistributedSync<AppState> state = service.sync(AppState.class);
         try {
-            service.optimisticUpdate(AppState.class, state -> state.plus(1));
+            state.update(current -> current.plus(1));
         } catch (NotAppliedException e) {
             show("not applied: " + e.getMessage());
         } catch (OutcomeUnknownException e) {

@@ -3,6 +3,7 @@ package io.distsync.transaction.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.boot.jdbc.SyncTransactions;
 import io.distsync.boot.test.AutoConfigureSync;
@@ -39,6 +40,9 @@ class OrdersTest {
     Orders orders;
 
     @Autowired
+    DistributedSync<Stock> stock;
+
+    @Autowired
     SyncService sync;
 
     @Autowired
@@ -46,7 +50,7 @@ class OrdersTest {
 
     @Test
     void orderReducesTheStock() {
-        sync.send(Stock.class, new Stock(5));
+        stock.put(new Stock(5));
 
         orders.place("order-1", 2);
 
@@ -56,7 +60,7 @@ class OrdersTest {
 
     @Test
     void changesEndWithTheTransactionOfTheTest() {
-        sync.send(Stock.class, new Stock(5));
+        stock.put(new Stock(5));
         orders.place("order-2", 2);
         TestTransaction.end();
         assertThat(sync.fetchLatest(Stock.class).orElseThrow().value()).isEqualTo(new Stock(5));

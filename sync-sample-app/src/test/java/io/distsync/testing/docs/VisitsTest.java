@@ -2,7 +2,7 @@ package io.distsync.testing.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.SyncService;
+import io.distsync.DistributedSync;
 import io.distsync.boot.test.AutoConfigureSync;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -16,14 +16,14 @@ class VisitsTest {
     private VisitsController controller;
 
     @Autowired
-    private SyncService sync;
+    private DistributedSync<Visits> visits;
 
     @Test
     void visitsAreCounted() {
         controller.visit();
         controller.visit();
 
-        assertThat(sync.fetchLatest(Visits.class).orElseThrow().value()).isEqualTo(new Visits(2));
+        assertThat(visits.get()).isEqualTo(new Visits(2));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.distsync.boot.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
@@ -132,7 +133,8 @@ class ErrorExamplesTest {
         }
     }
 
-    private final Topic<Orders> orders = Topic.of("orders", Orders.class).withInitial(() -> new Orders(Set.of()));
+    private final DistributedSync<Orders> orders =
+            service.sync(Topic.of("orders", Orders.class).withInitial(() -> new Orders(Set.of())));
 
     private final Retry evenIfUnknown = Retry.of(
             "orders",
@@ -143,8 +145,7 @@ class ErrorExamplesTest {
                     .build());
 
     Versioned<Orders> place(String id) {
-        return evenIfUnknown.executeSupplier(
-                () -> service.optimisticUpdate(orders, placed -> placed.has(id) ? placed : placed.with(id)));
+        return evenIfUnknown.executeSupplier(() -> orders.update(placed -> placed.has(id) ? placed : placed.with(id)));
     }
 
     @Test
@@ -154,7 +155,7 @@ class ErrorExamplesTest {
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
         assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
-        assertThat(nodes.node().fetchLatest(orders).orElseThrow().value().ids()).hasSize(2);
+        assertThat(nodes.node().fetchLatest(orders.topic()).orElseThrow().value().ids()).hasSize(2);
         assertThat(evenIfUnknown.getMetrics().getNumberOfSuccessfulCallsWithRetryAttempt())
                 .isEqualTo(1);
     }
@@ -162,16 +163,16 @@ class ErrorExamplesTest {
     @Service
     static class Counting {
 
-        private final SyncService sync;
+        private final DistributedSync<AppState> state;
 
-        Counting(SyncService sync) {
-            this.sync = sync;
+        Counting(DistributedSync<AppState> state) {
+            this.state = state;
         }
 
         @Retryable(predicate = TransientFailures.class, maxRetries = 3, delay = 200, multiplier = 2, jitter = 100)
         @ConcurrencyLimit(8)
         Versioned<AppState> count() {
-            return sync.optimisticUpdate(AppState.class, state -> state.plus(1));
+            return state.update(current -> current.plus(1));
         }
     }
 
