@@ -6,7 +6,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import org.junit.jupiter.api.Test;
 
-/** Runs the example in docs/state/maps.md. {@link DocumentationTest} checks that both copies match. */
+/** Removes a topic as docs/state/maps.md describes. */
 class RemovalExamplesTest {
 
     @Test

@@ -7,7 +7,6 @@ import io.distsync.MapListener;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.LeaderOnly;
@@ -17,7 +16,6 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.internal.backend.SimulatedConnection;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -71,7 +69,7 @@ class ListenerMethodExamplesTest {
             String id = UUID.randomUUID().toString();
             members.put(id, new Member("Ann"));
             logouts.put("1", "before the start");
-            members.follow(Scope.entries(), Version.ABSENT, MapListener.withPrevious((change, previous) -> {
+            members.onChange(MapListener.withPrevious((change, previous) -> {
                 if (!change.versioned().present() && previous != null) {
                     shown.add(previous.name() + " has left");
                 }

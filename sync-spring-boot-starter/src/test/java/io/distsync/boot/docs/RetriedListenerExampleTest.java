@@ -24,7 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 
-/** Runs the retried listener of docs/state/listeners.md beside a second node. */
+/** Runs the retried listener of docs/state/errors.md beside a second node. */
 @ExtendWith(OutputCaptureExtension.class)
 class RetriedListenerExampleTest {
 
