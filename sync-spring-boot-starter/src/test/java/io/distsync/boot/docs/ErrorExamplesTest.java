@@ -155,7 +155,7 @@ class ErrorExamplesTest {
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
         assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
-        assertThat(nodes.node().fetchLatest(orders.topic()).orElseThrow().value().ids()).hasSize(2);
+        assertThat(nodes.node().sync(orders.topic()).get().ids()).hasSize(2);
         assertThat(evenIfUnknown.getMetrics().getNumberOfSuccessfulCallsWithRetryAttempt())
                 .isEqualTo(1);
     }
