@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the scripts for a server without slots, and combines consecutive commits into one call (ADR 0063). Nothing waits for a
+ * Sends the scripts for a server without slots, and combines consecutive commits into one call (ADR 0013). Nothing waits for a
  * group to fill: the first member hands it to the driver at once, and others join until the driver encodes it. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // each incarnation has its own session object
