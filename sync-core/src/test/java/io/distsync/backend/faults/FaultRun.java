@@ -5,7 +5,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.NothingLeftBehind;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.version.Version;
@@ -44,6 +43,10 @@ final class FaultRun implements AutoCloseable {
     static final List<String> MIXED = List.of("mixed:0", "mixed:1");
 
     private static final int CALLS_PER_SECOND = 1_000;
+
+    /** The release of every second node. */
+    private static final Release OTHER_RELEASE = new Release(
+            System.getProperty("sync.test.faults.release", Release.current().name()));
 
     /**
      * The configuration of the nodes.
@@ -95,10 +98,10 @@ final class FaultRun implements AutoCloseable {
     private volatile boolean stopping;
     private boolean closed;
 
-    /** Starts the nodes. The function opens the backend of a node, which should connect through the given proxy. */
+    /** Starts the nodes. The function describes the backend of a node, which should connect through the given proxy. */
     FaultRun(
             Store store,
-            Function<FaultProxy, SyncBackend> backends,
+            Function<FaultProxy, NodeBackend> backends,
             Settings settings,
             NothingLeftBehind nothingLeftBehind,
             long seed) {
@@ -107,7 +110,9 @@ final class FaultRun implements AutoCloseable {
         this.seed = seed;
         for (int i = 0; i < settings.nodes(); i++) {
             FaultProxy proxy = FaultProxy.to(store.port());
-            nodes.add(new Node("node" + i, proxy, backends.apply(proxy), settings, nothingLeftBehind));
+            Release release = (seed + i) % 2 == 0 ? OTHER_RELEASE : Release.current();
+            nodes.add(new Node(
+                    "node" + i + "-" + release, release, proxy, backends.apply(proxy), settings, nothingLeftBehind));
         }
         nodes.forEach(Node::registerListeners);
     }

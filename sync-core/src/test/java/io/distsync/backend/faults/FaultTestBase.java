@@ -5,7 +5,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.NothingLeftBehind;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
 import io.distsync.testsupport.net.FaultProxy;
 import java.time.Duration;
@@ -27,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each scenario runs once, and a failure reports its seed. {@code -Dsync.test.faults.rounds=<n>} runs each scenario
  * n times, each time with a new server and seed. {@code -Dsync.test.faults.seed=<seed>} sets the first seed. A seed
  * determines the calls of the workers and the connections that fail, but not the interleaving of threads and processes.
+ *
+ * <p>{@code -Dsync.test.faults.release=0.4.0} runs one or two of the three nodes on that release. The seed selects them.
  */
 abstract class FaultTestBase {
 
@@ -47,8 +48,8 @@ abstract class FaultTestBase {
     /** Starts a store that keeps every acknowledged write. */
     abstract Store startStore();
 
-    /** Opens the backend of a node, which connects through the proxy. */
-    abstract SyncBackend connect(FaultProxy proxy, Settings settings);
+    /** Describes the backend of a node, which connects through the proxy. */
+    abstract NodeBackend connect(FaultProxy proxy, Settings settings);
 
     final void runScenario(Settings settings, FaultImpact impact, Fault fault) throws Exception {
         runScenario(this::startStore, settings, impact, fault);
@@ -65,7 +66,7 @@ abstract class FaultTestBase {
 
     final void runScenario(
             Store store,
-            Function<FaultProxy, SyncBackend> backends,
+            Function<FaultProxy, NodeBackend> backends,
             Settings settings,
             FaultImpact impact,
             Fault fault,
@@ -103,7 +104,7 @@ abstract class FaultTestBase {
             run.awaitTurnAfter(turns);
             awaitGroup();
         }
-        log.info("{}; {} turns", GuaranteeChecker.check(run, impact), run.turns());
+        log.info("{}: {}; {} turns", run.nodes(), GuaranteeChecker.check(run, impact), run.turns());
         checkBackendGuarantees(run, impact);
         run.close();
         eventually().untilAsserted(() -> assertThat(run.store().clients()).isEmpty());

@@ -8,7 +8,6 @@ import io.distsync.backend.Change;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
 import io.distsync.backend.kafka.KafkaSyncBackend;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.kafka.KafkaProcess;
@@ -57,14 +56,27 @@ class KafkaFaultsTest extends RedisFaultScenarios {
     }
 
     @Override
-    SyncBackend backend(RedisSyncBackend.Builder store) {
-        return KafkaSyncBackend.builder(store, clientConfig(Map.of()))
-                .producer(clientConfig(producer))
-                .consumer(clientConfig(consumer))
-                .topics(Set.of(FaultRun.LEDGER))
-                .partitions(3)
-                .heartbeat(Duration.ofMillis(250))
-                .build();
+    NodeBackend backend(RedisNodeBackend store) {
+        return new KafkaNodeBackend(store, clientConfig(Map.of()), clientConfig(producer), clientConfig(consumer));
+    }
+
+    private record KafkaNodeBackend(
+            RedisNodeBackend store,
+            Map<String, Object> common,
+            Map<String, Object> producer,
+            Map<String, Object> consumer)
+            implements NodeBackend {
+
+        @Override
+        public SyncBackend open() {
+            return KafkaSyncBackend.builder(store.builder(), common)
+                    .producer(producer)
+                    .consumer(consumer)
+                    .topics(Set.of(FaultRun.LEDGER))
+                    .partitions(3)
+                    .heartbeat(Duration.ofMillis(250))
+                    .build();
+        }
     }
 
     private Map<String, Object> clientConfig(Map<String, Object> more) {

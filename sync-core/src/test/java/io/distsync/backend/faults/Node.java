@@ -1,19 +1,16 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.FaultRun.LEDGER;
-import static io.distsync.backend.faults.FaultRun.MIXED;
 import static io.distsync.backend.faults.FaultRun.SUMS;
 import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
 import io.distsync.MapReplica;
 import io.distsync.NothingLeftBehind;
-import io.distsync.SyncMap;
-import io.distsync.SyncService;
-import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
+import io.distsync.backend.faults.NodeService.DirectCalls;
 import io.distsync.testsupport.net.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,43 +18,60 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** One node of a {@link FaultRun}: a service with its proxy and its recording listeners. */
 final class Node {
 
     private static final long SLOW_LISTENER_DELAY_NANOS = Duration.ofMillis(1).toNanos();
 
+    private static final Map<Release, ReleaseLoader> LOADERS = new ConcurrentHashMap<>();
+
     private final String name;
     private final FaultProxy proxy;
-    private final SyncBackend backend;
-    private final SyncService service;
+    private final NodeService service;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong turns = new AtomicLong();
-    private final Map<String, Topic<Ledger>> topics = new LinkedHashMap<>();
     private final Map<String, DistributedSync<Ledger>> handles = new LinkedHashMap<>();
     private final Map<String, List<StateRecorder>> recorders = new LinkedHashMap<>();
-    private final SyncMap<Long> sums;
     private final MapReplica<Long> sumsReplica;
     private final SumsRecorder sumsRecorder;
 
-    Node(String name, FaultProxy proxy, SyncBackend backend, Settings settings, NothingLeftBehind nothingLeftBehind) {
+    Node(
+            String name,
+            Release release,
+            FaultProxy proxy,
+            NodeBackend backend,
+            Settings settings,
+            NothingLeftBehind nothingLeftBehind) {
         this.name = name;
         this.proxy = proxy;
-        this.backend = backend;
-        service = SyncService.builder(
-                        nothingLeftBehind.watch(ObservedTurns.of(backend, topic -> turns.incrementAndGet())))
-                .name(name)
-                .timeout(settings.timeout())
-                .defaultRetention(settings.retention())
-                .listenerBuffer(settings.listenerBuffer())
-                .build();
-        topics.put(LEDGER, Topic.of(LEDGER, Ledger.class).withInitial(() -> Ledger.EMPTY));
-        MIXED.forEach(topic -> topics.put(topic, Topic.of(topic, Ledger.class).withInitial(() -> Ledger.EMPTY)));
-        topics.forEach((topic, type) -> handles.put(topic, service.sync(type)));
-        sums = service.map(Topic.of(SUMS, Long.class));
-        sumsReplica = sums.replica();
+        Consumer<String> onTurn = topic -> turns.incrementAndGet();
+        if (release.equals(Release.current())) {
+            service = new DirectCalls(name, backend, settings, onTurn, nothingLeftBehind::watch);
+        } else {
+            service = LOADERS.computeIfAbsent(release, ReleaseLoader::new)
+                    .create(
+                            NodeService.class,
+                            DirectCalls.class,
+                            name,
+                            backend,
+                            settings,
+                            onTurn,
+                            UnaryOperator.identity());
+            assertThat(service.classes())
+                    .extracting(type -> type.getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .getPath())
+                    .allMatch(jar -> jar.endsWith("-" + release + ".jar"), "belongs to " + release);
+        }
+        FaultRun.topics().forEach(topic -> handles.put(topic, service.sync(topic)));
+        sumsReplica = service.sumsReplica();
         sumsRecorder = new SumsRecorder(name + ", " + SUMS);
     }
 
@@ -87,16 +101,8 @@ final class Node {
         return recorder;
     }
 
-    SyncService service() {
+    NodeService service() {
         return service;
-    }
-
-    Topic<Ledger> topic(String topic) {
-        return Objects.requireNonNull(topics.get(topic));
-    }
-
-    SyncMap<Long> sumsMap() {
-        return sums;
     }
 
     long acknowledged() {
@@ -117,7 +123,7 @@ final class Node {
     }
 
     SyncBackend backend() {
-        return backend;
+        return service.backend();
     }
 
     DistributedSync<Ledger> handle(String topic) {

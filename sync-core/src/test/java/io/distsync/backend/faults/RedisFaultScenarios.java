@@ -14,6 +14,7 @@ import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.List;
@@ -57,20 +58,32 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
     }
 
     @Override
-    SyncBackend connect(FaultProxy proxy, Settings settings) {
+    NodeBackend connect(FaultProxy proxy, Settings settings) {
         return connect(RedisURI.create("127.0.0.1", proxy.port()), settings);
     }
 
-    private SyncBackend connect(RedisURI uri, Settings settings) {
-        return backend(RedisSyncBackend.builder(driver.client(), uri)
-                .heartbeat(Duration.ofMillis(250))
-                .connectTimeout(Duration.ofSeconds(1))
-                .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
+    private NodeBackend connect(RedisURI uri, Settings settings) {
+        return backend(new RedisNodeBackend(driver.client(), uri, settings.replicas()));
     }
 
-    /** Builds the backend of a node. */
-    SyncBackend backend(RedisSyncBackend.Builder store) {
-        return store.build();
+    /** Describes the backend of a node. */
+    NodeBackend backend(RedisNodeBackend store) {
+        return store;
+    }
+
+    record RedisNodeBackend(RedisClient client, RedisURI uri, int replicas) implements NodeBackend {
+
+        RedisSyncBackend.Builder builder() {
+            return RedisSyncBackend.builder(client, uri)
+                    .heartbeat(Duration.ofMillis(250))
+                    .connectTimeout(Duration.ofSeconds(1))
+                    .waitForReplicas(replicas, Duration.ofMillis(200));
+        }
+
+        @Override
+        public SyncBackend open() {
+            return builder().build();
+        }
     }
 
     /** Returns whether a node that is cut off from Redis receives no changes at all. */

@@ -4,8 +4,6 @@ import static io.distsync.backend.faults.FaultRun.LEDGER;
 import static io.distsync.backend.faults.FaultRun.MIXED;
 
 import io.distsync.CasResult;
-import io.distsync.CommitOutcome;
-import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.faults.FaultRun.Addition;
 import io.distsync.backend.faults.LedgerModel.Input;
@@ -90,29 +88,28 @@ final class Worker implements Runnable {
         Version version = null;
         Throwable failure = null;
         try {
-            Topic<Ledger> type = node.topic(topic);
             if (input instanceof Input.Update update) {
-                Versioned<Ledger> after = node.service().optimisticUpdate(type, state -> {
+                Versioned<Ledger> after = node.service().optimisticUpdate(topic, state -> {
                     LockSupport.parkNanos(FUNCTION_NANOS);
                     return state.plus(update.worker(), update.id());
                 });
                 version = after.version();
                 output = stored(topic, after);
             } else if (input instanceof Input.Send send) {
-                Versioned<Ledger> after = node.service().send(type, new Ledger(send.id(), Map.of()));
+                Versioned<Ledger> after = node.service().send(topic, new Ledger(send.id(), Map.of()));
                 version = after.version();
                 output = stored(topic, after);
             } else if (input instanceof Input.CompareAndSet compare) {
                 CasResult<Ledger> result =
-                        node.service().compareAndSet(type, seen(topic), new Ledger(compare.id(), Map.of()));
+                        node.service().compareAndSet(topic, seen(topic), new Ledger(compare.id(), Map.of()));
                 version = result.isCommitted() ? result.current().version() : null;
                 Stored current = stored(topic, result.current());
                 output = result.isCommitted() ? current : new LedgerModel.Rejected(current);
             } else if (input instanceof Input.Delete) {
-                output = new LedgerModel.Deleted(node.service().delete(type));
+                output = new LedgerModel.Deleted(node.service().delete(topic));
                 seen.put(topic, Version.ABSENT);
             } else {
-                output = read(topic, type);
+                output = read(topic);
             }
         } catch (SyncException e) {
             failure = e;
@@ -128,12 +125,12 @@ final class Worker implements Runnable {
         }
     }
 
-    private Stored read(String topic, Topic<Ledger> type) {
+    private Stored read(String topic) {
         if (random.nextBoolean()) {
-            return stored(topic, node.service().optimisticUpdate(type, state -> state));
+            return stored(topic, node.service().optimisticUpdate(topic, state -> state));
         }
         return node.service()
-                .fetchLatest(type)
+                .fetchLatest(topic)
                 .map(state -> stored(topic, state))
                 .orElse(Stored.ABSENT);
     }
@@ -153,9 +150,7 @@ final class Worker implements Runnable {
         Version version = null;
         Throwable failure = null;
         try {
-            CommitOutcome<Long> outcome = node.sumsMap().commit(commit -> commit.add(name, 1));
-            Versioned<Long> after =
-                    ((CommitOutcome.Committed<Long>) outcome).written().get(0).versioned();
+            Versioned<Long> after = node.service().incrementSum(name);
             sum = after.value();
             version = after.version();
             node.countAcknowledged();

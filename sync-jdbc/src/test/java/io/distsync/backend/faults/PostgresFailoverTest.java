@@ -6,7 +6,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Selection;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.testsupport.net.FaultProxy;
@@ -110,7 +109,7 @@ class PostgresFailoverTest extends PostgresFaultTestBase {
             try (PostgresStore primary = startStore();
                     FaultProxy log = FaultProxy.to(primary.port());
                     PostgresStore standby = primary.startStandby(replication, log.port())) {
-                Function<FaultProxy, SyncBackend> backends = proxy -> route == Route.PROXY
+                Function<FaultProxy, NodeBackend> backends = proxy -> route == Route.PROXY
                         ? connect(proxy, Settings.DEFAULT)
                         : PostgresStore.node(PostgresStore.primaryAmong(proxy.port(), standby.port()));
                 Fault fault = (run, random) -> {

@@ -1,6 +1,5 @@
 package io.distsync.backend.faults;
 
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Settings;
 import io.distsync.testsupport.net.FaultProxy;
 
@@ -13,7 +12,7 @@ abstract class PostgresFaultTestBase extends FaultTestBase {
     }
 
     @Override
-    SyncBackend connect(FaultProxy proxy, Settings settings) {
+    NodeBackend connect(FaultProxy proxy, Settings settings) {
         return PostgresStore.node(PostgresStore.dataSource(proxy.port()));
     }
 }

@@ -3,7 +3,6 @@ package io.distsync.backend.faults;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Call.UnknownReason;
 import io.distsync.backend.faults.FaultRun.Settings;
 import io.distsync.testsupport.net.FaultProxy;
@@ -34,7 +33,7 @@ class PostgresFaultsTest extends StoreFaultScenarios {
     }
 
     @Override
-    SyncBackend connect(FaultProxy proxy, Settings settings) {
+    NodeBackend connect(FaultProxy proxy, Settings settings) {
         return PostgresStore.node(PostgresStore.dataSource(proxy.port()));
     }
 

@@ -58,12 +58,20 @@ public record PostgresStore(PostgresServer server) implements Store {
         return PostgresServer.dataSource(port, DATABASE);
     }
 
-    /** Opens the backend of a node in a {@link FaultRun}. Its attempts time out within an outage. */
-    static SyncBackend node(DataSource dataSource) {
-        return JdbcSyncBackend.builder(dataSource)
-                .heartbeat(Duration.ofMillis(250))
-                .timeout(Duration.ofSeconds(1))
-                .build();
+    /** Describes the backend of a node in a {@link FaultRun}. Its attempts time out within an outage. */
+    static NodeBackend node(DataSource dataSource) {
+        return new JdbcNodeBackend(dataSource);
+    }
+
+    private record JdbcNodeBackend(DataSource dataSource) implements NodeBackend {
+
+        @Override
+        public SyncBackend open() {
+            return JdbcSyncBackend.builder(dataSource)
+                    .heartbeat(Duration.ofMillis(250))
+                    .timeout(Duration.ofSeconds(1))
+                    .build();
+        }
     }
 
     /** Returns a data source that connects to the primary among two servers. */
