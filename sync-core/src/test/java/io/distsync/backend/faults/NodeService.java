@@ -14,7 +14,6 @@ import io.distsync.version.Version;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The calls of a {@link Node} to its {@link SyncService}, as an interface that a {@link ReleaseLoader} can forward. */
@@ -47,8 +46,6 @@ interface NodeService {
     /** Calls the release that has loaded this class. */
     final class DirectCalls implements NodeService {
 
-        private static final Supplier<Ledger> INITIAL = () -> Ledger.EMPTY;
-
         private final SyncBackend backend;
         private final SyncService service;
         private final SyncMap<Long> sums;
@@ -70,7 +67,7 @@ interface NodeService {
         }
 
         private static Topic<Ledger> ledger(String topic) {
-            return Topic.of(topic, Ledger.class).withInitial(INITIAL);
+            return Topic.of(topic, Ledger.class).withInitial(() -> Ledger.EMPTY);
         }
 
         @Override
