@@ -56,7 +56,7 @@ class RollingUpgradeTest {
     private static final int SMALL = 3_000;
 
     /** The test spends most of its time starting JVMs. */
-    private static final List<String> QUICK_START =
+    static final List<String> QUICK_START =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

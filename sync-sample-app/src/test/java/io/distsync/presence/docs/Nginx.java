@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The locally installed nginx, as one process on loopback with all its files in a directory of the test. */
-record Nginx(Process process, int port) implements AutoCloseable {
+public record Nginx(Process process, int port) implements AutoCloseable {
 
     private static final String CONFIGURATION = """
         daemon off;
@@ -40,7 +40,7 @@ record Nginx(Process process, int port) implements AutoCloseable {
                 "upstream app { " + servers + " } server { listen 80; location / { proxy_pass http://app; } }");
     }
 
-    static Nginx ofTheManual(Path directory, List<Integer> nodes) throws IOException {
+    public static Nginx ofTheManual(Path directory, List<Integer> nodes) throws IOException {
         String settings = PresenceApplication.example("nginx");
         for (int node : nodes) {
             settings = settings.replaceFirst("10[.\\d]+:8080", "127.0.0.1:" + node);

@@ -11,19 +11,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
 /** Repeats a write about 50 times a second, and passes it a counter. */
-final class SteadyWrites implements AutoCloseable {
+public final class SteadyWrites implements AutoCloseable {
 
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> task;
 
-    SteadyWrites(IntConsumer write) {
+    public SteadyWrites(IntConsumer write) {
         AtomicInteger count = new AtomicInteger();
         task = executor.scheduleWithFixedDelay(
                 () -> write.accept(count.incrementAndGet()), 0, 20, TimeUnit.MILLISECONDS);
     }
 
     /** Waits for the last write, and fails if a write has failed. */
-    void finish() {
+    public void finish() {
         close();
         assertThat(task).isCancelled();
     }
