@@ -230,6 +230,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
                 .awaitTopics(BOUND);
 
         try (Admin admin = admin()) {
+            awaitKnown(admin, "made_x3A_stream_shared", "made_x3A_stream_own");
             var described = admin.describeTopics(List.of("made_x3A_stream_shared", "made_x3A_stream_own"))
                     .allTopicNames()
                     .get();
@@ -321,7 +322,15 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         try (Admin admin = admin()) {
             NewTopic created = new NewTopic(kafkaTopic, Optional.of(1), Optional.empty()).configs(config);
             admin.createTopics(List.of(created)).all().get();
+            awaitKnown(admin, kafkaTopic);
         }
+    }
+
+    /** The controller confirms a new topic before the broker knows it. */
+    private static void awaitKnown(Admin admin, String... kafkaTopics) {
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(admin.listTopics().names().get()).contains(kafkaTopics));
     }
 
     private static String setting(String kafkaTopic, String name) throws Exception {
