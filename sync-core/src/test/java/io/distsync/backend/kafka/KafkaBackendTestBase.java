@@ -100,7 +100,16 @@ abstract class KafkaBackendTestBase {
     }
 
     KafkaSyncBackend build(KafkaSyncBackend.Builder builder) {
-        KafkaSyncBackend created = builder.heartbeat(Duration.ofMillis(100)).build();
+        return build(builder, Duration.ofMillis(100));
+    }
+
+    /** Builds a backend for {@code awaitTopics}, which returns early after a late heartbeat. */
+    KafkaSyncBackend patient(KafkaSyncBackend.Builder builder) {
+        return build(builder, Duration.ofSeconds(30));
+    }
+
+    private KafkaSyncBackend build(KafkaSyncBackend.Builder builder, Duration heartbeat) {
+        KafkaSyncBackend created = builder.heartbeat(heartbeat).build();
         opened.add(0, created);
         return created;
     }

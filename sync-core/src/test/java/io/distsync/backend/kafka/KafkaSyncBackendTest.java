@@ -97,7 +97,7 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     @Test
     void onlyDeclaredTopicsHaveATopicOfTheirOwn() throws Exception {
-        build(builder().topics(Set.of(topic))).awaitTopics(BOUND);
+        patient(builder().topics(Set.of(topic))).awaitTopics(BOUND);
         commit(backend, Mutation.put("a", text("1")));
 
         awaitRecords("stream_shared", 1);

@@ -40,7 +40,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void compactedTopicIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("cleanup.policy", "compact"));
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND))
+        assertThat(patient(builder().topics(Set.of(topic))).awaitTopics(BOUND))
                 .contains(TopicNames.escaped(topic))
                 .contains("cleanup.policy is 'compact', but must be 'delete'");
     }
@@ -50,7 +50,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void topicWithLowSizeLimitIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("max.message.bytes", "1000"));
 
-        KafkaSyncBackend rejecting = build(builder().topics(Set.of(topic)).createTopics(false));
+        KafkaSyncBackend rejecting = patient(builder().topics(Set.of(topic)).createTopics(false));
 
         assertThat(rejecting.awaitTopics(BOUND)).contains("max.message.bytes is 1000, but must be at least");
         assertThat(broadcast(rejecting).problem()).contains("max.message.bytes");
@@ -64,7 +64,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void topicWithFewerReplicasThanItsMinimumWorks() throws Exception {
         String own = "stream_" + TopicNames.escaped(topic);
         create(own, Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
-        KafkaSyncBackend node = build(builder().topics(Set.of(topic)));
+        KafkaSyncBackend node = patient(builder().topics(Set.of(topic)));
 
         assertThat(node.awaitTopics(BOUND)).isNull();
         assertThat(node.broadcaster().send(topic, List.of(change(1))))
@@ -79,7 +79,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         create(
                 "stream_" + TopicNames.escaped(topic),
                 Map.of("segment.bytes", "1048576", "max.message.bytes", "2000000"));
-        KafkaSyncBackend node = build(builder().topics(Set.of(topic)));
+        KafkaSyncBackend node = patient(builder().topics(Set.of(topic)));
         assertThat(node.awaitTopics(BOUND)).isNull();
 
         assertThatIllegalArgumentException()
@@ -94,7 +94,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         create(own, Map.of());
         assertThat(setting(own, "max.message.bytes")).isEqualTo("1048588");
 
-        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(BOUND)).isNull();
+        assertThat(patient(builder().topics(Set.of(topic))).awaitTopics(BOUND)).isNull();
 
         eventually()
                 .untilAsserted(() -> assertThat(setting(own, "max.message.bytes"))
@@ -105,7 +105,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void topicsThatDifferInDotsAndUnderscoresBothWork() throws Exception {
         String dot = topic + ".eu";
         String underscore = topic + "_eu";
-        KafkaSyncBackend both = build(builder().topics(Set.of(dot, underscore)));
+        KafkaSyncBackend both = patient(builder().topics(Set.of(dot, underscore)));
 
         assertThat(both.awaitTopics(BOUND)).isNull();
 
@@ -126,10 +126,10 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void existingTopicKeepsItsNameOnCollision() throws Exception {
         String dot = topic + ".eu";
         String underscore = topic + "_eu";
-        assertThat(build(builder().topics(Set.of(underscore))).awaitTopics(BOUND))
+        assertThat(patient(builder().topics(Set.of(underscore))).awaitTopics(BOUND))
                 .isNull();
 
-        assertThat(build(builder().topics(Set.of(dot, underscore))).awaitTopics(BOUND))
+        assertThat(patient(builder().topics(Set.of(dot, underscore))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -141,9 +141,9 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void prefixesThatDifferInDotsAndUnderscoresDoNotCollide() throws Exception {
-        assertThat(build(isolated("point.")).awaitTopics(BOUND)).isNull();
-        assertThat(build(isolated("point_")).awaitTopics(BOUND)).isNull();
-        assertThat(build(isolated("point_")).awaitTopics(BOUND)).as("again").isNull();
+        assertThat(patient(isolated("point.")).awaitTopics(BOUND)).isNull();
+        assertThat(patient(isolated("point_")).awaitTopics(BOUND)).isNull();
+        assertThat(patient(isolated("point_")).awaitTopics(BOUND)).as("again").isNull();
 
         try (Admin admin = admin()) {
             assertThat(admin.listTopics().names().get())
@@ -155,9 +155,9 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void equalConcatenationsOfPrefixAndTopicGetSeparateKafkaTopics() throws Exception {
-        assertThat(build(isolated("run:").topics(Set.of("stream_x"))).awaitTopics(BOUND))
+        assertThat(patient(isolated("run:").topics(Set.of("stream_x"))).awaitTopics(BOUND))
                 .isNull();
-        assertThat(build(isolated("run:stream_").topics(Set.of("x"))).awaitTopics(BOUND))
+        assertThat(patient(isolated("run:stream_").topics(Set.of("x"))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -173,7 +173,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         create("old_stream_stream_shared", Map.of());
         create("old_stream_stream_x", Map.of());
 
-        assertThat(build(isolated("old_stream_").topics(Set.of("x"))).awaitTopics(BOUND))
+        assertThat(patient(isolated("old_stream_").topics(Set.of("x"))).awaitTopics(BOUND))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -188,7 +188,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
         try (KafkaBroker small = EmbeddedKafka.launch("socket.request.max.bytes=2000000")) {
             RedisSyncBackend.Builder large = redis().prefix("large:").maxPayloadBytes(4_000_000);
             KafkaSyncBackend rejecting =
-                    build(KafkaSyncBackend.builder(large, Map.of("bootstrap.servers", small.bootstrapServers())));
+                    patient(KafkaSyncBackend.builder(large, Map.of("bootstrap.servers", small.bootstrapServers())));
 
             assertThat(rejecting.awaitTopics(BOUND))
                     .contains("requests of at most 2000000 bytes (socket.request.max.bytes)")
@@ -199,7 +199,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void missingTopicIsRejectedIfCreationIsDisabled() throws Exception {
-        assertThat(build(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(BOUND))
+        assertThat(patient(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(BOUND))
                 .contains(TopicNames.escaped(topic))
                 .contains("does not exist");
     }
@@ -208,7 +208,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     void sendSucceedsImmediatelyAfterAwaitTopics() throws Exception {
         for (int i = 0; i < 5; i++) {
             String fresh = topic + i;
-            KafkaSyncBackend own = build(builder().topics(Set.of(fresh)));
+            KafkaSyncBackend own = patient(builder().topics(Set.of(fresh)));
             assertThat(own.awaitTopics(BOUND)).isNull();
             assertThat(own.broadcaster().send(fresh, List.of(change(1))))
                     .as("acknowledged by the broker")
@@ -220,7 +220,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
     void topicsAreCreatedAsConfigured() throws Exception {
-        build(KafkaSyncBackend.builder(
+        patient(KafkaSyncBackend.builder(
                                 redis().prefix("made:").maxPayloadBytes(2_000_000),
                                 Map.of("bootstrap.servers", store.bootstrapServers()))
                         .topics(Set.of("own"))
@@ -230,7 +230,6 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
                 .awaitTopics(BOUND);
 
         try (Admin admin = admin()) {
-            awaitKnown(admin, "made_x3A_stream_shared", "made_x3A_stream_own");
             var described = admin.describeTopics(List.of("made_x3A_stream_shared", "made_x3A_stream_own"))
                     .allTopicNames()
                     .get();
@@ -327,10 +326,10 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     /** The controller confirms a new topic before the broker knows it. */
-    private static void awaitKnown(Admin admin, String... kafkaTopics) {
+    private static void awaitKnown(Admin admin, String kafkaTopic) {
         eventually()
                 .untilAsserted(
-                        () -> assertThat(admin.listTopics().names().get()).contains(kafkaTopics));
+                        () -> assertThat(admin.listTopics().names().get()).contains(kafkaTopic));
     }
 
     private static String setting(String kafkaTopic, String name) throws Exception {
