@@ -3,12 +3,12 @@ package io.distsync.testsupport.api;
 import io.distsync.testsupport.docs.Repository;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,8 +68,11 @@ public final class Linkage {
     /** Returns the missing types, members and implementations of a module, each after the name of the class that needs it. */
     public static Set<String> problemsOf(String module) {
         Set<String> problems = new TreeSet<>();
+        Path classes = Repository.root().resolve(module + "/target/classes");
         for (Path file : Repository.files(module + "/target/classes", ".class")) {
-            Linkage linkage = read(() -> Files.newInputStream(file));
+            // The class path may have the module's jar, whose classes refer to a relocated library.
+            String name = classes.relativize(file).toString().replace(File.separatorChar, '/');
+            Linkage linkage = read(() -> Linkage.class.getResourceAsStream("/" + name));
             linkage.problems().forEach(problem -> problems.add(linkage.className + ": " + problem));
         }
         return problems;
