@@ -101,12 +101,18 @@ class StoredBytesTest {
 
     @Test
     @DisabledIf("isJackson30")
-    void defaultViewsAndTruncationDoNotApply() {
-        JacksonCodec codec = JacksonCodec.using(JsonMapper.builder()
-                .defaultSerializationView(String.class)
-                .defaultDeserializationView(String.class)
-                .enable(DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ, DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE)
-                .build());
+    void defaultViewsAndTruncationDoNotApply() throws ReflectiveOperationException {
+        // The names are text, so that this class also compiles with Jackson 3.0.
+        JsonMapper.Builder mapper = JsonMapper.builder()
+                .enable(DateTimeFeature.valueOf("TRUNCATE_TO_MSECS_ON_READ"))
+                .enable(DateTimeFeature.valueOf("TRUNCATE_TO_MSECS_ON_WRITE"));
+        JsonMapper.Builder.class
+                .getMethod("defaultSerializationView", Class.class)
+                .invoke(mapper, String.class);
+        JsonMapper.Builder.class
+                .getMethod("defaultDeserializationView", Class.class)
+                .invoke(mapper, String.class);
+        JacksonCodec codec = JacksonCodec.using(mapper.build());
         PayloadFormat<Viewed> format = codec.writingMapperSettings().format(Viewed.class);
         Viewed value = new Viewed(Instant.ofEpochSecond(0, 5));
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.RestClient;
 
 /**
  * Upgrades three nodes under load and rolls one back, while two pages stay open. All nodes write, but nginx knows only
@@ -68,7 +68,7 @@ class BrowserUpgradeTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final RestTemplate http = new RestTemplate();
+    private final RestClient http = RestClient.create();
     private final Map<String, String> tabs = new HashMap<>();
     private final List<Node> started = new ArrayList<>();
 
@@ -97,7 +97,7 @@ class BrowserUpgradeTest {
                 Node b = start(store, "b", ports.get(1), PREVIOUS);
                 Node c = start(store, "c", Ports.free(), PREVIOUS);
                 started.forEach(this::join);
-                http.put(a.url("/shelf"), null);
+                http.put().uri(a.url("/shelf")).retrieve().toBodilessEntity();
                 open(browser, proxy, "script", SCRIPT);
                 open(browser, proxy, "plain", EVENT_SOURCE);
 
@@ -150,7 +150,7 @@ class BrowserUpgradeTest {
 
     private void join(Node node) {
         node.jvm.awaitOutput(ShopApplication.STARTED);
-        assertThat(http.getForObject(node.url("/libraries"), String[].class))
+        assertThat(http.get().uri(node.url("/libraries")).retrieve().body(String[].class))
                 .extracting(library -> library.contains("/resources/releases/") ? PREVIOUS : CURRENT)
                 .containsOnly(node.release);
         synchronized (writers) {
@@ -160,7 +160,10 @@ class BrowserUpgradeTest {
 
     private void write(int number) {
         synchronized (writers) {
-            http.put(writers.get(number % writers.size()).url("/shelf/" + number), null);
+            http.put()
+                    .uri(writers.get(number % writers.size()).url("/shelf/" + number))
+                    .retrieve()
+                    .toBodilessEntity();
         }
         written = number;
     }
@@ -203,7 +206,7 @@ class BrowserUpgradeTest {
             for (Node node : writers) {
                 assertThat(browser.script("return Object.fromEntries(copy)"))
                         .as(page)
-                        .isEqualTo(http.getForObject(node.url("/shelf"), Map.class));
+                        .isEqualTo(http.get().uri(node.url("/shelf")).retrieve().body(Map.class));
             }
         });
     }
