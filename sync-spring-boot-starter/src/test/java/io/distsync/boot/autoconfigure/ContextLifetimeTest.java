@@ -195,16 +195,21 @@ class ContextLifetimeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"creation, 1", "start, 3", "event, 3", "none, 3"})
+    @ValueSource(strings = {"creation", "start", "event", "none"})
     @DisplayName("Y3: the deadline covers a failed startup as it covers closing")
-    void failedStartupHasTheDeadline(String step, int steps) {
+    void failedStartupHasTheDeadline(String step) {
+        // The version of Spring decides whether a failed refresh stops the started beans.
+        List<Boolean> withoutStarter = new ArrayList<>();
+        new ApplicationContextRunner()
+                .withBean(Failing.class, () -> new Failing(step, withoutStarter))
+                .run(context -> {});
         List<Boolean> deadlines = new ArrayList<>();
 
         plain.withBean("springApplicationArguments", Object.class)
                 .withBean(Failing.class, () -> new Failing(step, deadlines), bean -> bean.setDependsOn("syncService"))
                 .run(context -> {});
 
-        assertThat(deadlines).hasSize(steps).containsOnly(true);
+        assertThat(deadlines).hasSameSizeAs(withoutStarter).containsOnly(true);
         assertThat(hasDeadline()).isFalse();
     }
 

@@ -10,6 +10,7 @@ import io.distsync.error.OutcomeUnknownException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -17,11 +18,17 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
+import org.springframework.util.ClassUtils;
 
 @ExtendWith(OutputCaptureExtension.class)
 class RetryCheckTest {
 
+    static boolean springPublishesRetries() {
+        return ClassUtils.isPresent("org.springframework.resilience.retry.MethodRetryEvent", null);
+    }
+
     @Test
+    @EnabledIf("springPublishesRetries")
     void onlyAccidentalRetriesOfUnknownOutcomesWarn(CapturedOutput output) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))

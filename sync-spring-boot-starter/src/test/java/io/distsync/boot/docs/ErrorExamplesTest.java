@@ -45,6 +45,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.retry.RetryException;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
@@ -218,18 +219,18 @@ class ErrorExamplesTest {
                 .build());
     }
 
-    Versioned<AppState> countByTemplate() {
-        return retryTemplate().invoke(() -> service.optimisticUpdate(AppState.class, state -> state.plus(1)));
+    Versioned<AppState> countByTemplate() throws RetryException {
+        return retryTemplate().execute(() -> service.optimisticUpdate(AppState.class, state -> state.plus(1)));
     }
 
     @Test
-    void templateRethrowsTheOriginalException() {
+    void templateDoesNotRepeatAnUnknownOutcome() throws RetryException {
         store.refuse(() -> new RejectedException("permission denied"));
-        assertThatThrownBy(this::countByTemplate).isInstanceOf(RejectedException.class);
+        assertThatThrownBy(this::countByTemplate).hasCauseInstanceOf(RejectedException.class);
         store.refuse(null);
         countByTemplate();
         store.loseReplies(ErrorExamplesTest::noReply);
-        assertThatThrownBy(this::countByTemplate).isInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(this::countByTemplate).hasCauseInstanceOf(OutcomeUnknownException.class);
         store.loseReplies(null);
         assertThat(countByTemplate().value().counter()).isEqualTo(3).isEqualTo(storedCount());
     }
