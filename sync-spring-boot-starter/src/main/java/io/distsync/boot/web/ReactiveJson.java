@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ResolvableType;
@@ -43,13 +42,11 @@ final class ReactiveJson extends ValueJson<HttpMessageWriter<?>> {
 
     private final Call call;
     private final ContextView context;
-    private final Supplier<JsonMapper> mapper;
 
-    ReactiveJson(List<HttpMessageWriter<?>> writers, Call call, ContextView context, Supplier<JsonMapper> mapper) {
-        super(writers, call.elementType().getGeneric());
+    ReactiveJson(List<HttpMessageWriter<?>> writers, Call call, ContextView context, JsonChoice choice) {
+        super(writers, call.elementType().getGeneric(), choice);
         this.call = call;
         this.context = context;
-        this.mapper = mapper;
     }
 
     @Override
@@ -64,8 +61,8 @@ final class ReactiveJson extends ValueJson<HttpMessageWriter<?>> {
     }
 
     @Override
-    HttpMessageWriter<?> fallback() {
-        return new EncoderHttpMessageWriter<>(new JacksonJsonEncoder(mapper.get()));
+    HttpMessageWriter<?> writerOn(JsonMapper mapper) {
+        return new EncoderHttpMessageWriter<>(new JacksonJsonEncoder(mapper));
     }
 
     @Override

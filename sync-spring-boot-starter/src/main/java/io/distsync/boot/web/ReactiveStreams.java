@@ -21,7 +21,6 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.ContextView;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the {@link SyncStream} that a controller or a handler function of WebFlux returns as a body. */
 final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
@@ -34,12 +33,12 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
     private final OpenStreams streams;
     private final Supplier<List<HttpMessageWriter<?>>> writers;
-    private final Supplier<JsonMapper> mapper;
+    private final JsonChoice json;
 
-    ReactiveStreams(OpenStreams streams, Supplier<List<HttpMessageWriter<?>>> writers, Supplier<JsonMapper> mapper) {
+    ReactiveStreams(OpenStreams streams, Supplier<List<HttpMessageWriter<?>>> writers, JsonChoice json) {
         this.streams = streams;
         this.writers = writers;
-        this.mapper = mapper;
+        this.json = json;
     }
 
     @Override
@@ -102,7 +101,7 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
         return streams.open(
                 source,
                 request == null ? null : request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID),
-                new ReactiveJson(writers.get(), call, context, mapper),
+                new ReactiveJson(writers.get(), call, context, json),
                 ReactiveLogouts.loginsOf(context));
     }
 

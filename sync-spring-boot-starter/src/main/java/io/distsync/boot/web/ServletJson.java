@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -41,19 +40,12 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
     private final MethodParameter returned;
     private final ServletServerHttpRequest request;
     private final ServletServerHttpResponse response;
-    private final Supplier<JsonMapper> mapper;
 
-    ServletJson(
-            MethodParameter returned,
-            HttpServletRequest request,
-            HttpServletResponse response,
-            boolean usesConverters,
-            Supplier<JsonMapper> mapper) {
-        super(usesConverters ? convertersOf(request) : List.of(), valueTypeOf(returned));
+    ServletJson(MethodParameter returned, HttpServletRequest request, HttpServletResponse response, JsonChoice choice) {
+        super(convertersOf(request), valueTypeOf(returned), choice);
         this.returned = returned;
         this.request = new ServletServerHttpRequest(request);
         this.response = new ServletServerHttpResponse(response);
-        this.mapper = mapper;
     }
 
     private static ResolvableType valueTypeOf(MethodParameter returned) {
@@ -93,8 +85,8 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
     }
 
     @Override
-    HttpMessageConverter<?> fallback() {
-        return new JacksonJsonHttpMessageConverter(mapper.get());
+    HttpMessageConverter<?> writerOn(JsonMapper mapper) {
+        return new JacksonJsonHttpMessageConverter(mapper);
     }
 
     @Override

@@ -5,7 +5,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpMethod;
@@ -16,7 +15,6 @@ import org.springframework.web.method.support.AsyncHandlerMethodReturnValueHandl
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sends the {@link SyncStream} that a controller of Spring MVC returns, also as the body of a {@link ResponseEntity}.
@@ -28,13 +26,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturnValueHandler {
 
     private final OpenStreams streams;
-    private final boolean usesConverters;
-    private final Supplier<JsonMapper> mapper;
+    private final JsonChoice json;
 
-    ServletStreams(OpenStreams streams, boolean usesConverters, Supplier<JsonMapper> mapper) {
+    ServletStreams(OpenStreams streams, JsonChoice json) {
         this.streams = streams;
-        this.usesConverters = usesConverters;
-        this.mapper = mapper;
+        this.json = json;
     }
 
     @Override
@@ -77,7 +73,7 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
         OpenStreams.Stream stream = streams.open(
                 source,
                 request.getHeader(OpenStreams.LAST_EVENT_ID),
-                new ServletJson(type, request, response, usesConverters, mapper),
+                new ServletJson(type, request, response, json),
                 ServletLogouts.loginsOf(request));
         try {
             ShallowEtagHeaderFilter.disableContentCaching(request);

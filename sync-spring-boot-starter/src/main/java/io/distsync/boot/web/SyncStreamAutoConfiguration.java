@@ -2,8 +2,6 @@ package io.distsync.boot.web;
 
 import io.distsync.time.Scheduler;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.List;
-import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -40,8 +38,9 @@ public final class SyncStreamAutoConfiguration {
         return new OpenStreams(properties.keepAlive(), responses.getMaxAge(), Scheduler.threaded("distsync-streams"));
     }
 
-    private static Supplier<JsonMapper> mapper(ObjectProvider<JsonMapper> mappers) {
-        return SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
+    private static JsonChoice json(SyncStreamResponseProperties responses, ObjectProvider<JsonMapper> mappers) {
+        return new JsonChoice(
+                responses.getUseConverters(), SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared)));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -63,7 +62,7 @@ public final class SyncStreamAutoConfiguration {
         @Bean
         ServletStreams syncServletStreams(
                 OpenStreams streams, ObjectProvider<JsonMapper> mappers, SyncStreamResponseProperties responses) {
-            return new ServletStreams(streams, responses.isUseConverters(), mapper(mappers));
+            return new ServletStreams(streams, json(responses, mappers));
         }
 
         @Bean
@@ -106,12 +105,11 @@ public final class SyncStreamAutoConfiguration {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
                     if (bean instanceof ServerCodecConfigurer codecs) {
-                        boolean usesCodecs = responses.getObject().isUseConverters();
                         codecs.customCodecs()
                                 .register(new ReactiveStreams(
                                         streams.getObject(),
-                                        usesCodecs ? SingletonSupplier.of(codecs::getWriters) : List::of,
-                                        mapper(mappers)));
+                                        SingletonSupplier.of(codecs::getWriters),
+                                        json(responses.getObject(), mappers)));
                     }
                     return bean;
                 }

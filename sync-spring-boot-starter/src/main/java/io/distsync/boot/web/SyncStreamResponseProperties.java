@@ -16,8 +16,11 @@ public final class SyncStreamResponseProperties {
     /** Time after which a stream ends, so that its browser reconnects through the security rules. From 1s to 30d. Unlimited by default. */
     private @Nullable Duration maxAge;
 
-    /** Whether the application's message converters or codecs write the values. Otherwise, its JsonMapper bean does. */
-    private boolean useConverters = true;
+    /**
+     * Whether the application's message converters or codecs write the values. Otherwise, its JsonMapper bean does. If not set, the
+     * bean writes them, and the node warns if a converter would write other JSON.
+     */
+    private @Nullable Boolean useConverters;
 
     SyncStreamResponseProperties() {}
 
@@ -35,13 +38,13 @@ public final class SyncStreamResponseProperties {
         this.maxAge = maxAge;
     }
 
-    /** Returns whether the converters or codecs write the values. */
-    public boolean isUseConverters() {
+    /** Returns whether the converters or codecs write the values, or {@code null} if that is not set. */
+    public @Nullable Boolean getUseConverters() {
         return useConverters;
     }
 
     /** Sets whether the converters or codecs write the values. */
-    public void setUseConverters(boolean useConverters) {
+    public void setUseConverters(@Nullable Boolean useConverters) {
         this.useConverters = useConverters;
     }
 }

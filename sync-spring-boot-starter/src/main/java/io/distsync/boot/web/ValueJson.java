@@ -12,10 +12,11 @@ import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes the values of one stream as the controller's plain response would. It selects one of the application's converters or codecs
- * for each class of values. Not thread-safe.
+ * Writes the values of one stream. For each class of values, it finds the converter or codec of the controller's plain response, and
+ * applies the {@link JsonChoice}. Not thread-safe.
  *
  * @param <W> the type of the converters or codecs
  */
@@ -23,12 +24,14 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     private final List<W> writers;
     private final ResolvableType declared;
+    private final JsonChoice choice;
     private final Map<Class<?>, Function<Object, byte[]>> selected = new HashMap<>(2);
 
     /** @param declared the declared type of the values */
-    ValueJson(List<W> writers, ResolvableType declared) {
+    ValueJson(List<W> writers, ResolvableType declared, JsonChoice choice) {
         this.writers = writers;
         this.declared = declared;
+        this.choice = choice;
     }
 
     abstract boolean canWrite(W writer, ResolvableType type, Class<?> valueClass, MediaType mediaType);
@@ -37,16 +40,26 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     abstract Function<Object, byte[]> bind(W writer, ResolvableType type, MediaType mediaType);
 
-    /** Returns a writer on the application's {@code JsonMapper}, for the values that no other writer turns into JSON. */
-    abstract W fallback();
+    abstract W writerOn(JsonMapper mapper);
 
     @Override
     public final byte[] apply(Object value) {
-        return selected.computeIfAbsent(value.getClass(), this::select).apply(value);
+        return selected.computeIfAbsent(value.getClass(), valueClass -> select(value))
+                .apply(value);
     }
 
-    private Function<Object, byte[]> select(Class<?> valueClass) {
+    private Function<Object, byte[]> select(Object first) {
+        Class<?> valueClass = first.getClass();
         ResolvableType type = declared.toClass() == Object.class ? ResolvableType.forClass(valueClass) : declared;
+        return choice.choose(first, () -> byMapper(type), () -> byConverter(type, valueClass));
+    }
+
+    private Function<Object, byte[]> byMapper(ResolvableType type) {
+        return bind(writerOn(choice.mapper()), type, MediaType.APPLICATION_JSON);
+    }
+
+    /** Falls back to the mapper for a value whose plain response is not JSON. */
+    private Function<Object, byte[]> byConverter(ResolvableType type, Class<?> valueClass) {
         if (!CharSequence.class.isAssignableFrom(valueClass) && valueClass != byte[].class) {
             for (MediaType mediaType : jsonTypes(valueClass)) {
                 for (W writer : writers) {
@@ -56,7 +69,7 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
                 }
             }
         }
-        return bind(fallback(), type, MediaType.APPLICATION_JSON);
+        return byMapper(type);
     }
 
     /** A class may have a mapper only for a type such as {@code application/hal+json}. */

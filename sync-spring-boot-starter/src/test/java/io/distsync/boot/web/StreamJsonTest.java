@@ -19,11 +19,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -42,28 +45,58 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Compares the values of streams with the plain responses of the same controller. */
 @ServerTest
+@ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("removal") // Applications still use Spring's support for Jackson 2.
 class StreamJsonTest {
 
     private static final List<String> FORMS =
             List.of("whole", "view", "entity", "later", "generic", "inherited", "untyped", "subclass");
-    private static final String WITHOUT_CONVERTERS = "sync.streams.use-converters=false";
+    private static final String CONVERTERS = "sync.streams.use-converters=";
+    private static final String WARNING = "other JSON than a plain response";
     private static final Employee ZOE = new Employee("Zoë", 90_000);
     private static final List<Asset> ASSETS = List.of(new Desk(3));
     private static final JsonMapper DISCREET =
             JsonMapper.builder().addMixIn(Employee.class, WithoutSalary.class).build();
 
     @ParameterizedTest
-    @ValueSource(strings = {"default", "own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
+    @ValueSource(strings = {"own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
     @DisplayName("F65: a value has the JSON of a plain response in Spring MVC")
     void valuesEqualThePlainResponsesOfMvc(String setup) throws IOException {
-        compare(mvc(setup).run());
+        compare(mvc(setup).properties(CONVERTERS + true).run());
     }
 
     @Test
-    void mapperBeanWritesTheValuesOfMvcOnRequest() throws IOException {
+    void converterOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
+        compare(mvc("default").run());
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own mapper", "Jackson 2"})
+    @DisplayName(
+            "F65: without the setting, a page keeps the JSON of the mapper bean, and the node reports a difference")
+    void differentConverterIsReported(String setup, CapturedOutput output) throws IOException {
+        assertJsonOfTheMapperBean(mvc(setup).run());
+
+        assertWarnedOnce(output);
+    }
+
+    @Test
+    void choiceOfTheMapperBeanEndsTheWarning(CapturedOutput output) throws IOException {
         assertJsonOfTheMapperBean(
-                mvc("Jackson 2").properties(WITHOUT_CONVERTERS).run());
+                mvc("Jackson 2").properties(CONVERTERS + false).run());
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void converterThatCannotWriteAValueLeavesItsStreamAlone(CapturedOutput output) throws IOException {
+        try (var context = mvc("Jackson 2").run();
+                Visitor visitor = new Visitor(context)) {
+            assertThat(visitor.follow("/stream/blank").tab().values()).containsEntry("key", "{\"field\":{}}");
+        }
+        assertThat(output).doesNotContain(WARNING);
     }
 
     private static SpringApplicationBuilder mvc(String setup) {
@@ -101,16 +134,26 @@ class StreamJsonTest {
 
     @FullBuildTest
     @ParameterizedTest
-    @ValueSource(strings = {"default", "own mapper", "Jackson 2"})
+    @ValueSource(strings = {"own mapper", "Jackson 2"})
     @DisplayName("F65: a value has the JSON of a plain response in WebFlux")
     void valuesEqualThePlainResponsesOfWebFlux(String setup) throws IOException {
-        compare(WebFluxApplications.run(webFlux(setup)));
+        compare(WebFluxApplications.run(webFlux(setup).properties(CONVERTERS + true)));
     }
 
     @Test
     @FullBuildTest
-    void mapperBeanWritesTheValuesOfWebFluxOnRequest() throws IOException {
-        assertJsonOfTheMapperBean(WebFluxApplications.run(webFlux("own mapper").properties(WITHOUT_CONVERTERS)));
+    void codecOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
+        compare(WebFluxApplications.run(webFlux("default")));
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    @FullBuildTest
+    void differentCodecIsReported(CapturedOutput output) throws IOException {
+        assertJsonOfTheMapperBean(WebFluxApplications.run(webFlux("own mapper")));
+
+        assertWarnedOnce(output);
     }
 
     private static SpringApplicationBuilder webFlux(String setup) {
@@ -162,6 +205,14 @@ class StreamJsonTest {
         }
     }
 
+    private static void assertWarnedOnce(CapturedOutput output) {
+        assertThat(output.getAll().lines().filter(line -> line.contains(WARNING)))
+                .singleElement()
+                .asString()
+                .contains(Employee.class.getName(), CONVERTERS + true)
+                .doesNotContain("Zoë");
+    }
+
     interface Public {}
 
     interface Payroll {}
@@ -177,6 +228,11 @@ class StreamJsonTest {
     interface Asset {}
 
     record Desk(int floor) implements Asset {}
+
+    /** Jackson 2 refuses a class without properties. */
+    static class Blank {}
+
+    record Form(Blank field) {}
 
     abstract static class PlainBase<T> {
 
@@ -305,6 +361,11 @@ class StreamJsonTest {
         @GetMapping("/subclass")
         SyncStream<Asset> subclass() {
             return streamOf(new Desk(3));
+        }
+
+        @GetMapping("/blank")
+        SyncStream<Form> blank() {
+            return streamOf(new Form(new Blank()));
         }
 
         @GetMapping("/text")
