@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -32,27 +33,22 @@ final class JsonChoice {
         return mapper.get();
     }
 
-    /** Returns the function that writes a stream's first value of a class, and the later values of that class. */
+    /** Returns the function that writes one stream's values of one class. */
     Function<Object, byte[]> choose(
-            Object first, Supplier<Function<Object, byte[]>> byMapper, Supplier<Function<Object, byte[]>> byConverter) {
-        if (useConverters != null) {
-            return useConverters ? byConverter.get() : byMapper.get();
+            Supplier<Function<Object, byte[]>> byMapper, Supplier<Function<Object, byte[]>> byConverter) {
+        if (useConverters == null) {
+            return new ComparingWriter(byMapper.get(), SingletonSupplier.of(byConverter));
         }
-        Function<Object, byte[]> chosen = byMapper.get();
-        try {
-            warnIfDifferent(
-                    first.getClass(), chosen.apply(first), byConverter.get().apply(first));
-        } catch (RuntimeException e) {
-            log.debug("Failed to compare a value of a stream with its plain response", e);
-        }
-        return chosen;
+        return useConverters ? byConverter.get() : byMapper.get();
     }
 
-    private void warnIfDifferent(Class<?> valueClass, byte[] streamed, byte[] plain) {
+    private static boolean isSameJson(byte[] first, byte[] second) {
         JsonMapper parser = JsonMapper.shared();
-        boolean same =
-                Arrays.equals(streamed, plain) || parser.readTree(streamed).equals(parser.readTree(plain));
-        if (!same && logLimiter.isFirst(LogEvent.STREAM_JSON_DIFFERS, valueClass)) {
+        return Arrays.equals(first, second) || parser.readTree(first).equals(parser.readTree(second));
+    }
+
+    private void reportDifference(Class<?> valueClass) {
+        if (logLimiter.isFirst(LogEvent.STREAM_JSON_DIFFERS, valueClass)) {
             LogEvent.STREAM_JSON_DIFFERS
                     .on(log)
                     .log(
@@ -60,6 +56,34 @@ final class JsonChoice {
                                     + " Set sync.streams.use-converters=true for the JSON of plain responses, or false to keep"
                                     + " that of the JsonMapper bean",
                             valueClass.getName());
+        }
+    }
+
+    /** Compares each value until one differs, because a hidden field can be absent from the first ones. */
+    private final class ComparingWriter implements Function<Object, byte[]> {
+
+        private final Function<Object, byte[]> byMapper;
+        private final Supplier<Function<Object, byte[]>> byConverter;
+        private boolean compares = true;
+
+        ComparingWriter(Function<Object, byte[]> byMapper, Supplier<Function<Object, byte[]>> byConverter) {
+            this.byMapper = byMapper;
+            this.byConverter = byConverter;
+        }
+
+        @Override
+        public byte[] apply(Object value) {
+            byte[] json = byMapper.apply(value);
+            try {
+                if (compares && !isSameJson(json, byConverter.get().apply(value))) {
+                    compares = false;
+                    reportDifference(value.getClass());
+                }
+            } catch (RuntimeException e) {
+                compares = false;
+                log.debug("Failed to compare a value of a stream with its plain response", e);
+            }
+            return json;
         }
     }
 }

@@ -21,6 +21,7 @@ import org.springframework.http.codec.json.JacksonJsonEncoder;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
+import org.springframework.util.CollectionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
@@ -63,6 +64,15 @@ final class ReactiveJson extends ValueJson<HttpMessageWriter<?>> {
     @Override
     HttpMessageWriter<?> writerOn(JsonMapper mapper) {
         return new EncoderHttpMessageWriter<>(new JacksonJsonEncoder(mapper));
+    }
+
+    @Override
+    boolean isWriterOn(JsonMapper mapper, HttpMessageWriter<?> writer, Class<?> valueClass) {
+        return writer.getClass() == EncoderHttpMessageWriter.class
+                && ((EncoderHttpMessageWriter<?>) writer).getEncoder() instanceof JacksonJsonEncoder jackson
+                && jackson.getClass() == JacksonJsonEncoder.class
+                && jackson.getMapper().equals(mapper)
+                && CollectionUtils.isEmpty(jackson.getMappersForType(valueClass));
     }
 
     @Override

@@ -90,6 +90,14 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
     }
 
     @Override
+    boolean isWriterOn(JsonMapper mapper, HttpMessageConverter<?> converter, Class<?> valueClass) {
+        return converter instanceof JacksonJsonHttpMessageConverter jackson
+                && jackson.getClass() == JacksonJsonHttpMessageConverter.class
+                && jackson.getMapper().equals(mapper)
+                && jackson.getMappersForType(valueClass).isEmpty();
+    }
+
+    @Override
     Function<Object, byte[]> bind(HttpMessageConverter<?> converter, ResolvableType type, MediaType mediaType) {
         byte[] prefix = prefixOf(converter, mediaType);
         return value -> {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.HttpHeaders;
@@ -42,34 +43,30 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     abstract W writerOn(JsonMapper mapper);
 
+    /** Returns whether a writer is known to give the JSON of {@link #writerOn} for a class. */
+    abstract boolean isWriterOn(JsonMapper mapper, W writer, Class<?> valueClass);
+
     @Override
     public final byte[] apply(Object value) {
-        return selected.computeIfAbsent(value.getClass(), valueClass -> select(value))
-                .apply(value);
+        return selected.computeIfAbsent(value.getClass(), this::select).apply(value);
     }
 
-    private Function<Object, byte[]> select(Object first) {
-        Class<?> valueClass = first.getClass();
+    private Function<Object, byte[]> select(Class<?> valueClass) {
         ResolvableType type = declared.toClass() == Object.class ? ResolvableType.forClass(valueClass) : declared;
-        return choice.choose(first, () -> byMapper(type), () -> byConverter(type, valueClass));
-    }
-
-    private Function<Object, byte[]> byMapper(ResolvableType type) {
-        return bind(writerOn(choice.mapper()), type, MediaType.APPLICATION_JSON);
-    }
-
-    /** Falls back to the mapper for a value whose plain response is not JSON. */
-    private Function<Object, byte[]> byConverter(ResolvableType type, Class<?> valueClass) {
+        Supplier<Function<Object, byte[]>> byMapper =
+                () -> bind(writerOn(choice.mapper()), type, MediaType.APPLICATION_JSON);
         if (!CharSequence.class.isAssignableFrom(valueClass) && valueClass != byte[].class) {
             for (MediaType mediaType : jsonTypes(valueClass)) {
                 for (W writer : writers) {
                     if (canWrite(writer, type, valueClass, mediaType)) {
-                        return bind(writer, type, mediaType);
+                        return isWriterOn(choice.mapper(), writer, valueClass)
+                                ? byMapper.get()
+                                : choice.choose(byMapper, () -> bind(writer, type, mediaType));
                     }
                 }
             }
         }
-        return byMapper(type);
+        return byMapper.get();
     }
 
     /** A class may have a mapper only for a type such as {@code application/hal+json}. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -67,7 +68,7 @@ class StreamJsonTest {
 
     @Test
     void converterOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compare(mvc("default").run());
+        compare(assertWritesOnce(mvc("default").run()));
 
         assertThat(output).doesNotContain(WARNING);
     }
@@ -80,6 +81,19 @@ class StreamJsonTest {
         assertJsonOfTheMapperBean(mvc(setup).run());
 
         assertWarnedOnce(output);
+    }
+
+    @Test
+    void differenceInALaterValueIsReported(CapturedOutput output) throws IOException {
+        try (var context = mvc("own mapper").run();
+                Visitor visitor = new Visitor(context)) {
+            context.getBean(StreamedStaff.class).map.put("second", "hired");
+
+            assertThat(visitor.follow("/stream/team").tab().values())
+                    .containsEntry("key", "{\"members\":[]}")
+                    .hasSize(2);
+        }
+        assertThat(output).containsOnlyOnce(WARNING + " for " + Team.class.getName());
     }
 
     @Test
@@ -143,7 +157,7 @@ class StreamJsonTest {
     @Test
     @FullBuildTest
     void codecOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compare(WebFluxApplications.run(webFlux("default")));
+        compare(assertWritesOnce(WebFluxApplications.run(webFlux("default"))));
 
         assertThat(output).doesNotContain(WARNING);
     }
@@ -205,6 +219,15 @@ class StreamJsonTest {
         }
     }
 
+    private static ConfigurableApplicationContext assertWritesOnce(ConfigurableApplicationContext context)
+            throws IOException {
+        try (Visitor visitor = new Visitor(context)) {
+            assertThat(visitor.follow("/stream/counted").tab().values()).containsKey("key");
+        }
+        assertThat(context.getBean(StreamedStaff.class).counted.writes).hasValue(1);
+        return context;
+    }
+
     private static void assertWarnedOnce(CapturedOutput output) {
         assertThat(output.getAll().lines().filter(line -> line.contains(WARNING)))
                 .singleElement()
@@ -233,6 +256,17 @@ class StreamJsonTest {
     static class Blank {}
 
     record Form(Blank field) {}
+
+    static class Counted {
+
+        private final AtomicInteger writes = new AtomicInteger();
+
+        public int getWrites() {
+            return writes.incrementAndGet();
+        }
+    }
+
+    record Team(List<Employee> members) {}
 
     abstract static class PlainBase<T> {
 
@@ -309,6 +343,7 @@ class StreamJsonTest {
     static class StreamedStaff extends StreamedBase<List<Asset>> {
 
         private final SyncMap<String> map;
+        private final Counted counted = new Counted();
 
         StreamedStaff(SyncService service) {
             map = service.map(Topic.of("staff", String.class));
@@ -361,6 +396,16 @@ class StreamJsonTest {
         @GetMapping("/subclass")
         SyncStream<Asset> subclass() {
             return streamOf(new Desk(3));
+        }
+
+        @GetMapping("/team")
+        SyncStream<Team> team() {
+            return SyncStream.of(map).map(stored -> new Team(stored.isEmpty() ? List.of() : List.of(ZOE)));
+        }
+
+        @GetMapping("/counted")
+        SyncStream<Counted> counted() {
+            return streamOf(counted);
         }
 
         @GetMapping("/blank")
