@@ -79,7 +79,7 @@ final class JsonChoice {
                     compares = false;
                     reportDifference(value.getClass());
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | StackOverflowError e) { // Gson follows cycles that Jackson ignores.
                 compares = false;
                 log.debug("Failed to compare a value of a stream with its plain response", e);
             }

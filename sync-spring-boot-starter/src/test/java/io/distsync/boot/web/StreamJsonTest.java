@@ -104,9 +104,10 @@ class StreamJsonTest {
         assertThat(output).doesNotContain(WARNING);
     }
 
-    @Test
-    void converterThatCannotWriteAValueLeavesItsStreamAlone(CapturedOutput output) throws IOException {
-        try (var context = mvc("Jackson 2").run();
+    @ParameterizedTest
+    @ValueSource(strings = {"Jackson 2", "Gson in Latin-1"})
+    void converterThatCannotWriteAValueLeavesItsStreamAlone(String setup, CapturedOutput output) throws IOException {
+        try (var context = mvc(setup).run();
                 Visitor visitor = new Visitor(context)) {
             assertThat(visitor.follow("/stream/blank").tab().values()).containsEntry("key", "{\"field\":{}}");
         }
@@ -252,8 +253,10 @@ class StreamJsonTest {
 
     record Desk(int floor) implements Asset {}
 
-    /** Jackson 2 refuses a class without properties. */
-    static class Blank {}
+    /** Jackson 2 refuses a class without properties. Gson follows the fields, and overflows the stack. */
+    static class Blank {
+        final Form parent = new Form(this);
+    }
 
     record Form(Blank field) {}
 
