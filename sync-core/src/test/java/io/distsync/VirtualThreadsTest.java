@@ -3,6 +3,10 @@ package io.distsync;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.ChangeListener;
+import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
@@ -12,6 +16,7 @@ import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -86,6 +91,32 @@ class VirtualThreadsTest {
         }
         assertThat(samples).as("samples of waiting callers").hasPositiveValue();
         assertThat(pinned).isEmpty();
+    }
+
+    /** A backend takes locks while it subscribes. That wait is too short for the samples. */
+    @Test
+    void viewSubscribesWithoutAMonitor() {
+        List<Integer> heldMonitors = new ArrayList<>();
+        try (SyncBackend store = new ForwardingSyncBackend(LocalSyncBackend.create()) {
+                    @Override
+                    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+                        heldMonitors.add(countHeldMonitors());
+                        return super.follow(topic, after, scope, listener);
+                    }
+                };
+                SyncService service = SyncService.builder(store).build()) {
+            service.sync(TOPIC).close();
+        }
+        assertThat(heldMonitors).containsExactly(countHeldMonitors());
+    }
+
+    @SuppressWarnings("deprecation") // Thread.threadId() needs JDK 19.
+    private static int countHeldMonitors() {
+        long[] current = {Thread.currentThread().getId()};
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(current, true, false)[0]
+                .getLockedMonitors()
+                .length;
     }
 
     /** Samples the callers until the current thread is interrupted, and collects the callers that would be pinned. */

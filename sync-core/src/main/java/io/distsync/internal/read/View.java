@@ -18,6 +18,7 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,9 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     private final CellDecoder<T> decoder;
     private final ViewSize size;
     private final List<Starter<T>> starters = new ArrayList<>();
+
+    /** Held during a call to the backend, where a monitor would pin a virtual thread. */
+    private final ReentrantLock subscribing = new ReentrantLock();
 
     /** The consumers of the state have their own buffer, so that changes of other keys neither wake them nor make them overflow. */
     private @Nullable Buffer<T> states;
@@ -104,7 +108,16 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     // --- the subscription -------------------------------------------------------------------------------------------
 
     /** Subscribes without waiting for the store. The caller must not hold the lock. */
-    final synchronized void subscribe(Version after) {
+    final void subscribe(Version after) {
+        subscribing.lock();
+        try {
+            follow(after);
+        } finally {
+            subscribing.unlock();
+        }
+    }
+
+    private void follow(Version after) {
         synchronized (group) {
             position = after;
             awaitsFirstPage = hasSnapshots() && after.isAbsent();
@@ -139,8 +152,11 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
                 return false;
             }
         }
-        synchronized (this) { // The consumer can overflow before subscribe() has returned.
+        subscribing.lock(); // The consumer can overflow before subscribe() has returned.
+        try {
             unsubscribe();
+        } finally {
+            subscribing.unlock();
         }
         synchronized (group) {
             group.discard(this);
