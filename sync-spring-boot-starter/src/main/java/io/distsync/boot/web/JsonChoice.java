@@ -35,11 +35,13 @@ final class JsonChoice {
 
     /** Returns the function that writes one stream's values of one class. */
     Function<Object, byte[]> choose(
-            Supplier<Function<Object, byte[]>> byMapper, Supplier<Function<Object, byte[]>> byConverter) {
-        if (useConverters == null) {
+            Supplier<Function<Object, byte[]>> byMapper,
+            Supplier<Function<Object, byte[]>> byConverter,
+            boolean mayHideFields) {
+        if (useConverters == null && mayHideFields) {
             return new ComparingWriter(byMapper.get(), SingletonSupplier.of(byConverter));
         }
-        return useConverters ? byConverter.get() : byMapper.get();
+        return Boolean.TRUE.equals(useConverters) ? byConverter.get() : byMapper.get();
     }
 
     private static boolean isSameJson(byte[] first, byte[] second) {
@@ -47,7 +49,7 @@ final class JsonChoice {
         return Arrays.equals(first, second) || parser.readTree(first).equals(parser.readTree(second));
     }
 
-    private void reportDifference(Class<?> valueClass) {
+    private void reportDifference(Class<?> valueClass, String detail) {
         if (logLimiter.isFirst(LogEvent.STREAM_JSON_DIFFERS, valueClass)) {
             LogEvent.STREAM_JSON_DIFFERS
                     .on(log)
@@ -55,7 +57,7 @@ final class JsonChoice {
                             "A stream sends other JSON than a plain response for {}, and may reveal fields that a converter hides."
                                     + " Set sync.streams.use-converters=true for the JSON of plain responses, or false to keep"
                                     + " that of the JsonMapper bean",
-                            valueClass.getName());
+                            valueClass.getName() + detail);
         }
     }
 
@@ -77,10 +79,13 @@ final class JsonChoice {
             try {
                 if (compares && !isSameJson(json, byConverter.get().apply(value))) {
                     compares = false;
-                    reportDifference(value.getClass());
+                    reportDifference(value.getClass(), "");
                 }
             } catch (RuntimeException | StackOverflowError e) { // Gson follows cycles that Jackson ignores.
                 compares = false;
+                reportDifference(
+                        value.getClass(),
+                        " (its converter fails with " + e.getClass().getName() + ")");
                 log.debug("Failed to compare a value of a stream with its plain response", e);
             }
             return json;

@@ -18,7 +18,7 @@ public final class SyncStreamResponseProperties {
 
     /**
      * Whether the application's message converters or codecs write the values. Otherwise, its JsonMapper bean does. If not set, the
-     * bean writes them, and the node warns if a converter would write other JSON.
+     * bean writes them, and the node warns if a custom converter would write other JSON.
      */
     private @Nullable Boolean useConverters;
 

@@ -52,16 +52,19 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
     }
 
     private Function<Object, byte[]> select(Class<?> valueClass) {
-        ResolvableType type = declared.toClass() == Object.class ? ResolvableType.forClass(valueClass) : declared;
+        ResolvableType actual = ResolvableType.forClass(valueClass);
+        ResolvableType type = declared.toClass() == Object.class ? actual : declared;
+        // The declared type would add type ids to the elements of a collection, which existing pages do not expect.
         Supplier<Function<Object, byte[]>> byMapper =
-                () -> bind(writerOn(choice.mapper()), type, MediaType.APPLICATION_JSON);
+                () -> bind(writerOn(choice.mapper()), actual, MediaType.APPLICATION_JSON);
         if (!CharSequence.class.isAssignableFrom(valueClass) && valueClass != byte[].class) {
             for (MediaType mediaType : jsonTypes(valueClass)) {
                 for (W writer : writers) {
                     if (canWrite(writer, type, valueClass, mediaType)) {
-                        return isWriterOn(choice.mapper(), writer, valueClass)
-                                ? byMapper.get()
-                                : choice.choose(byMapper, () -> bind(writer, type, mediaType));
+                        return choice.choose(
+                                byMapper,
+                                () -> bind(writer, type, mediaType),
+                                !isWriterOn(choice.mapper(), writer, valueClass));
                     }
                 }
             }

@@ -60,7 +60,7 @@ class StreamJsonTest {
             JsonMapper.builder().addMixIn(Employee.class, WithoutSalary.class).build();
 
     @ParameterizedTest
-    @ValueSource(strings = {"own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
+    @ValueSource(strings = {"default", "own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
     @DisplayName("F65: a value has the JSON of a plain response in Spring MVC")
     void valuesEqualThePlainResponsesOfMvc(String setup) throws IOException {
         compare(mvc(setup).properties(CONVERTERS + true).run());
@@ -68,7 +68,7 @@ class StreamJsonTest {
 
     @Test
     void converterOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compare(assertWritesOnce(mvc("default").run()));
+        compareWithoutTheSetting(assertWritesOnce(mvc("default").run()));
 
         assertThat(output).doesNotContain(WARNING);
     }
@@ -106,12 +106,13 @@ class StreamJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Jackson 2", "Gson in Latin-1"})
-    void converterThatCannotWriteAValueLeavesItsStreamAlone(String setup, CapturedOutput output) throws IOException {
+    void converterThatCannotWriteAValueIsReportedAndItsStreamContinues(String setup, CapturedOutput output)
+            throws IOException {
         try (var context = mvc(setup).run();
                 Visitor visitor = new Visitor(context)) {
             assertThat(visitor.follow("/stream/blank").tab().values()).containsEntry("key", "{\"field\":{}}");
         }
-        assertThat(output).doesNotContain(WARNING);
+        assertThat(output).containsOnlyOnce(WARNING + " for " + Form.class.getName() + " (its converter fails with");
     }
 
     private static SpringApplicationBuilder mvc(String setup) {
@@ -149,7 +150,7 @@ class StreamJsonTest {
 
     @FullBuildTest
     @ParameterizedTest
-    @ValueSource(strings = {"own mapper", "Jackson 2"})
+    @ValueSource(strings = {"default", "own mapper", "Jackson 2"})
     @DisplayName("F65: a value has the JSON of a plain response in WebFlux")
     void valuesEqualThePlainResponsesOfWebFlux(String setup) throws IOException {
         compare(WebFluxApplications.run(webFlux(setup).properties(CONVERTERS + true)));
@@ -158,7 +159,7 @@ class StreamJsonTest {
     @Test
     @FullBuildTest
     void codecOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compare(assertWritesOnce(WebFluxApplications.run(webFlux("default"))));
+        compareWithoutTheSetting(assertWritesOnce(WebFluxApplications.run(webFlux("default"))));
 
         assertThat(output).doesNotContain(WARNING);
     }
@@ -193,13 +194,25 @@ class StreamJsonTest {
                 .initializers(context -> context.getBeanFactory().registerSingleton("setup", setup));
     }
 
+    /** The mapper does not know the declared type of a collection, and so omits the type ids of the elements. */
+    private static void compareWithoutTheSetting(ConfigurableApplicationContext context) throws IOException {
+        String assets = context.getBean(JsonMapper.class).writeValueAsString(ASSETS);
+        compare(context, Map.of("generic", assets, "inherited", assets));
+    }
+
     private static void compare(ConfigurableApplicationContext context) throws IOException {
+        compare(context, Map.of());
+    }
+
+    private static void compare(ConfigurableApplicationContext context, Map<String, String> differences)
+            throws IOException {
         try (context;
                 Visitor visitor = new Visitor(context)) {
             Map<String, String> plain = new TreeMap<>(Map.of("text", "\"a\"\n", "bytes", "AQI="));
             for (String form : FORMS) {
                 plain.put(form, visitor.get("/plain/" + form).body().replace(")]}', ", ""));
             }
+            plain.putAll(differences);
             Map<String, String> streamed = new TreeMap<>();
             plain.keySet()
                     .forEach(form -> streamed.put(
