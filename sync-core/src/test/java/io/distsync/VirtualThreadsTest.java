@@ -10,41 +10,53 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.thread.PinningPool;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphore;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.Scheduler;
+import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 /**
- * Runs thousands of callers on virtual threads, if the JDK has them. On every JDK, checks that no caller would pin its
- * carrier thread. Before JDK 24, a thread is pinned if it waits on a monitor or while it holds a monitor.
+ * Runs thousands of callers on virtual threads, if the JDK has them. Before JDK 24, a thread pins its carrier if it waits on a monitor or while it
+ * holds one. On every JDK, checks that a caller would do so only for a lock that all callers take in this way; see {@link PinningPool}.
  */
 @Timeout(300)
 class VirtualThreadsTest {
 
     private static final Duration WORKLOAD_TIMEOUT = Duration.ofMinutes(2);
     private static final String CALLER = "caller";
+    private static final Set<String> ALWAYS_PINNING = Set.of(
+            PinningPool.class.getName(), "io.distsync.time.ThreadedScheduler", "io.distsync.backend.redis.Feeds");
     private static final int CALLERS = 5_000;
     private static final int WAITING = 1_000;
     private static final int LOCKING = 300;
@@ -73,7 +85,7 @@ class VirtualThreadsTest {
 
     @ServerTest
     @Test
-    void noCallerWouldPinItsCarrier() throws Exception {
+    void noCallerWouldPinItsCarrierForALongWait() throws Exception {
         Set<String> pinned = ConcurrentHashMap.newKeySet();
         AtomicLong samples = new AtomicLong();
         try (RedisServer redis = RedisServer.start(Durability.NONE);
@@ -91,6 +103,77 @@ class VirtualThreadsTest {
         }
         assertThat(samples).as("samples of waiting callers").hasPositiveValue();
         assertThat(pinned).isEmpty();
+    }
+
+    /** Before JDK 24, these callers deadlock if one of them leaves its carrier while it waits for the lock of an executor. */
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void virtualThreadsListenAndLockWithoutADeadlock() throws Exception {
+        int callers = 200;
+        int rounds = 200;
+        int topics = 20;
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SyncService service =
+                        SyncService.builder(store).timeout(WORKLOAD_TIMEOUT).build();
+                SyncLocks locks = SyncLocks.using(service)) {
+            Callable<Void> caller = () -> {
+                for (int round = 0; round < rounds; round++) {
+                    try (DistributedSync<Counter> view = service.sync(TOPIC.withName("topic-" + round % topics))) {
+                        view.onChange(change -> {});
+                        view.update(state -> state.plus(1));
+                    }
+                    locks.withLock("lock-" + round, WORKLOAD_TIMEOUT, grant -> true);
+                }
+                return null;
+            };
+            for (Future<Void> each : virtualThreads().invokeAll(Collections.nCopies(callers, caller))) {
+                each.get();
+            }
+            assertThat(service.sync(TOPIC.withName("topic-0")).get().value()).isEqualTo(callers * rounds / topics);
+        }
+    }
+
+    @Test
+    void callerKeepsItsCarrierInsideEachExecutor() {
+        ExecutorService growing = Callbacks.growingPool("growing");
+        ExecutorService limited = Callbacks.limitedPool("limited", 1);
+        Dispatcher dispatcher = new Dispatcher("dispatcher-", new VirtualTime());
+        try (Scheduler scheduler = Scheduler.threaded("scheduler")) {
+            List<Executor> executors =
+                    List.of(growing, limited, dispatcher, task -> scheduler.schedule(task, WORKLOAD_TIMEOUT));
+            assertThat(executors).map(VirtualThreadsTest::countMonitorsInside).containsOnly(countHeldMonitors() + 1);
+        } finally {
+            growing.shutdown();
+            limited.shutdown();
+            dispatcher.close(WORKLOAD_TIMEOUT);
+        }
+    }
+
+    /** Counts the monitors of the caller while a new executor creates its first thread. */
+    private static int countMonitorsInside(Executor executor) {
+        AtomicInteger monitors = new AtomicInteger(-1);
+        ThreadLocal<Boolean> inherited = new InheritableThreadLocal<>() {
+            @Override
+            protected Boolean childValue(Boolean parent) {
+                monitors.set(countHeldMonitors());
+                return parent;
+            }
+        };
+        inherited.set(true);
+        executor.execute(() -> {});
+        inherited.remove();
+        return monitors.get();
+    }
+
+    /** The callback of a future may block. */
+    @Test
+    void closedDispatcherCompletesWithoutAMonitor() {
+        List<Integer> heldMonitors = new ArrayList<>();
+        Dispatcher dispatcher = new Dispatcher("dispatcher-", new VirtualTime());
+        dispatcher.close(WORKLOAD_TIMEOUT);
+        dispatcher.complete(() -> heldMonitors.add(countHeldMonitors()));
+        assertThat(heldMonitors).containsExactly(countHeldMonitors());
     }
 
     /** A backend takes locks while it subscribes. That wait is too short for the samples. */
@@ -128,7 +211,7 @@ class VirtualThreadsTest {
                 boolean isCaller = thread.getThreadName().equals(CALLER);
                 if (waits && isCaller) {
                     samples.incrementAndGet();
-                    if (thread.getLockedMonitors().length > 0
+                    if ((thread.getLockedMonitors().length > 0 && !awaitsPinningLock(thread))
                             || thread.getStackTrace()[0].getClassName().equals("java.lang.Object")
                             || thread.getStackTrace()[1].getClassName().equals("java.lang.Object")) {
                         pinned.add(thread.toString());
@@ -136,6 +219,13 @@ class VirtualThreadsTest {
                 }
             }
         }
+    }
+
+    private static boolean awaitsPinningLock(ThreadInfo thread) {
+        return String.valueOf(thread.getLockName()).startsWith(ReentrantLock.class.getName())
+                && Stream.of(thread.getLockedMonitors())
+                        .anyMatch(monitor -> ALWAYS_PINNING.contains(
+                                monitor.getLockedStackFrame().getClassName()));
     }
 
     private static void assertAllCallersFinish(SyncBackend store, ExecutorService callers) throws Exception {

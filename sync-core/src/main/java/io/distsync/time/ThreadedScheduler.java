@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 /** A scheduler with its own thread, which starts with the first task. */
 final class ThreadedScheduler implements Scheduler {
 
+    /* Threads. The monitors guard no state. They keep a virtual thread on its carrier inside the executor, as in PinningPool. */
+
     private static final Logger log = LoggerFactory.getLogger(ThreadedScheduler.class);
 
     private static final long PLACEHOLDER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,11 +32,19 @@ final class ThreadedScheduler implements Scheduler {
 
     @Override
     public Cancellable schedule(Runnable task, Duration delay) {
-        if (delay.toNanos() > PLACEHOLDER_DELAY_NANOS) {
-            schedulePlaceholder();
+        Runnable guarded = () -> guarded(task);
+        Future<?> future;
+        synchronized (guarded) {
+            if (delay.toNanos() > PLACEHOLDER_DELAY_NANOS) {
+                schedulePlaceholder();
+            }
+            future = executor.schedule(guarded, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
-        Future<?> future = executor.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-        return () -> future.cancel(false);
+        return () -> {
+            synchronized (future) {
+                future.cancel(false);
+            }
+        };
     }
 
     /**
@@ -57,7 +67,7 @@ final class ThreadedScheduler implements Scheduler {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         executor.shutdownNow();
     }
 }

@@ -2,18 +2,17 @@ package io.distsync.internal.recipe;
 
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.thread.DaemonThreads;
+import io.distsync.internal.thread.PinningPool;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +35,7 @@ public final class Callbacks implements Executor, AutoCloseable {
      */
 
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
+    private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
     private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ExecutorService pool;
@@ -56,20 +56,14 @@ public final class Callbacks implements Executor, AutoCloseable {
 
     /** Returns a pool without a limit. Its daemon threads end after one idle minute. */
     public static ExecutorService growingPool(String threadName) {
-        return Executors.newCachedThreadPool(new DaemonThreads().named(threadName));
+        return new PinningPool(
+                0, Integer.MAX_VALUE, KEEP_ALIVE, new SynchronousQueue<>(), new DaemonThreads().named(threadName));
     }
 
     /** Returns a pool with a limit, for tasks that call no application code. Its threads also end when idle. */
     public static ExecutorService limitedPool(String threadName, int maxThreads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                maxThreads,
-                maxThreads,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
-                new DaemonThreads().named(threadName));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return new PinningPool(
+                maxThreads, maxThreads, KEEP_ALIVE, new LinkedBlockingQueue<>(), new DaemonThreads().named(threadName));
     }
 
     /** Runs the task asynchronously and logs its exception. At the thread limit, the task waits for a thread. */
