@@ -3,6 +3,9 @@ package io.distsync;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Scope;
@@ -10,7 +13,11 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.Shedding;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.thread.PinningPool;
 import io.distsync.lock.SyncLocks;
@@ -20,6 +27,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -29,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,11 +49,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs thousands of callers on virtual threads, if the JDK has them. Before JDK 24, a thread pins its carrier if it waits on a monitor or while it
@@ -180,17 +191,67 @@ class VirtualThreadsTest {
     @Test
     void viewSubscribesWithoutAMonitor() {
         List<Integer> heldMonitors = new ArrayList<>();
-        try (SyncBackend store = new ForwardingSyncBackend(LocalSyncBackend.create()) {
-                    @Override
-                    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-                        heldMonitors.add(countHeldMonitors());
-                        return super.follow(topic, after, scope, listener);
-                    }
-                };
+        try (SyncBackend store = observeSubscriptions(view -> heldMonitors.add(countHeldMonitors()));
                 SyncService service = SyncService.builder(store).build()) {
             service.sync(TOPIC).close();
         }
         assertThat(heldMonitors).containsExactly(countHeldMonitors());
+    }
+
+    /** The application's threads leave their carriers while they wait for the lock of an appender. */
+    @Test
+    void viewsAndOverloadsAreLoggedWithoutAMonitor() {
+        Map<Object, Integer> heldMonitors = new ConcurrentHashMap<>();
+        var appender = new UnsynchronizedAppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                heldMonitors.put(line.getKeyValuePairs().get(0).value, countHeldMonitors());
+            }
+        };
+        Logger library = (Logger) LoggerFactory.getLogger("io.distsync");
+        appender.start();
+        library.addAppender(appender);
+        try {
+            provokeWarnings();
+        } finally {
+            library.detachAppender(appender);
+        }
+        assertThat(List.of(
+                        LogEvent.STATE_LISTENER_ON_MAP,
+                        LogEvent.VALUE_UNDECODABLE,
+                        LogEvent.VIEW_RESET,
+                        LogEvent.VIEW_REFUSED,
+                        LogEvent.LOAD_SHEDDING))
+                .map(event -> heldMonitors.get(event.definition().id()))
+                .containsOnly(0);
+    }
+
+    private static void provokeWarnings() {
+        List<ChangeListener> views = new ArrayList<>();
+        try (SyncBackend store = observeSubscriptions(views::add);
+                SyncService service = SyncService.using(store);
+                SyncService other = SyncService.using(store);
+                DistributedSync<Counter> state = service.sync(TOPIC)) {
+            state.onChange(change -> {});
+            service.map(TOPIC).put("entry", Counter.ZERO);
+            other.map(Topic.of(TOPIC.name(), String.class)).put("entry", "no counter");
+            ChangeListener view = views.get(0);
+            view.onReset(Version.ABSENT, Version.ABSENT);
+            synchronized (view) {
+                ((FirstLoad.Holder) state).firstLoad().refuse(new RejectedException("too large"));
+            }
+            Shedding.on(store).record(TOPIC.name(), TimeSource.system());
+        }
+    }
+
+    private static SyncBackend observeSubscriptions(Consumer<ChangeListener> observer) {
+        return new ForwardingSyncBackend(LocalSyncBackend.create()) {
+            @Override
+            public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+                observer.accept(listener);
+                return super.follow(topic, after, scope, listener);
+            }
+        };
     }
 
     @SuppressWarnings("deprecation") // Thread.threadId() needs JDK 19.

@@ -144,7 +144,8 @@ public final class FirstLoad implements LoadProgress {
 
     /** Reports that the view has given up its contents for good. Each later read fails. */
     public void refuse(RejectedException reason) {
-        LogEvent.VIEW_REFUSED.on(log).log("Refused a view: {}", reason.getMessage());
+        context.dispatcher()
+                .logLater(() -> LogEvent.VIEW_REFUSED.on(log).log("Refused a view: {}", reason.getMessage()));
         synchronized (this) {
             refusal = reason;
             close();

@@ -41,12 +41,8 @@ public final class Shedding {
     }
 
     /** Counts a call to the topic. */
-    public synchronized void record(String topic, TimeSource time) {
-        Overload last = overload;
-        long now = time.nanos();
-        overload = new Overload(Objects.requireNonNullElseGet(since(time), time::instant), now);
-        calls.incrementAndGet();
-        if (last == null || now - last.lastCallAt() > QUIET_NANOS) {
+    public void record(String topic, TimeSource time) {
+        if (count(time)) {
             LogEvent.LOAD_SHEDDING
                     .on(log)
                     .log(
@@ -54,6 +50,15 @@ public final class Shedding {
                                     + " them. Those that cannot finish within the timeout fail as not applied",
                             Text.printable(topic));
         }
+    }
+
+    /** Returns whether a warning is due. */
+    private synchronized boolean count(TimeSource time) {
+        Overload last = overload;
+        long now = time.nanos();
+        overload = new Overload(Objects.requireNonNullElseGet(since(time), time::instant), now);
+        calls.incrementAndGet();
+        return last == null || now - last.lastCallAt() > QUIET_NANOS;
     }
 
     /** Returns the start of the present overload, or {@code null} if there is none. */

@@ -5,6 +5,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ public final class UndecodableValues {
     /**
      * Counts a value that is skipped. Logs one error a minute for each topic, and the other values at DEBUG.
      *
+     * @param logging logs the error
      * @return the error for listeners
      */
     public static UndecodableStateException report(
@@ -28,15 +30,20 @@ public final class UndecodableValues {
             TopicFormat<?> format,
             String key,
             Version version,
-            UndecodableStateException reason) {
+            UndecodableStateException reason,
+            Executor logging) {
         context.metrics().undecodable(format.givenName());
         String entry = key.isEmpty() ? "" : ", key '" + key + "',";
         long now = context.time().nanos();
         if (context.logLimiter()
                 .isDue(LogEvent.VALUE_UNDECODABLE, format.topic().name(), now, LOG_INTERVAL)) {
-            LogEvent.VALUE_UNDECODABLE
+            logging.execute(() -> LogEvent.VALUE_UNDECODABLE
                     .on(log)
-                    .log("Skipped revision {}{} because it cannot be decoded: {}", version, entry, reason.getMessage());
+                    .log(
+                            "Skipped revision {}{} because it cannot be decoded: {}",
+                            version,
+                            entry,
+                            reason.getMessage()));
         } else if (log.isDebugEnabled()) {
             log.debug(
                     "Skipped revision {}{} because it cannot be decoded: {}",

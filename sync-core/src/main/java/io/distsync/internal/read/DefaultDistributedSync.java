@@ -152,13 +152,15 @@ final class DefaultDistributedSync<T> extends ViewHandle<T, SharedView<T>>
             var known = view.group.when(() -> view.hasEnded() || hasState.getAsBoolean() || hasEntries.getAsBoolean());
             var unused = known.thenRun(() -> {
                 if (!view.hasEnded() && !hasState.getAsBoolean()) {
-                    LogEvent.STATE_LISTENER_ON_MAP
-                            .on(log)
-                            .log(
-                                    "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
-                                            + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
-                                    view.format.givenName(),
-                                    listener);
+                    view.context
+                            .dispatcher()
+                            .logLater(() -> LogEvent.STATE_LISTENER_ON_MAP
+                                    .on(log)
+                                    .log(
+                                            "Topic '{}' is used as a map, and listener {} is never called for its entries. Use"
+                                                    + " SyncMap.follow, or declare a @SyncListener method with (String key, T value)",
+                                            view.format.givenName(),
+                                            listener));
                 }
             });
         }

@@ -160,13 +160,14 @@ final class SharedView<T> extends View<T> {
         if (feedState() == FeedState.CURRENT || !(wroteAfterLoss || gap.to().isNewerThan(gap.from()))) {
             facts.expectInReload();
         }
-        LogEvent.VIEW_RESET
-                .on(log)
-                .log(
-                        "Topic '{}': the changes after {} up to {} are no longer available; reloading the view",
-                        format.givenName(),
-                        gap.from(),
-                        gap.to());
+        context.dispatcher()
+                .logLater(() -> LogEvent.VIEW_RESET
+                        .on(log)
+                        .log(
+                                "Topic '{}': the changes after {} up to {} are no longer available; reloading the view",
+                                format.givenName(),
+                                gap.from(),
+                                gap.to()));
         lastStateChange = null;
         loadedState = null;
         super.applyGap(gap);

@@ -308,7 +308,8 @@ abstract class View<T> implements MergingListener, ViewGroup.Member {
     private void report(Contents.Failure failure) {
         var reason = (UndecodableStateException)
                 Objects.requireNonNull(failure.error().getCause());
-        var unused = UndecodableValues.report(context, format, failure.key(), failure.version(), reason);
+        var unused = UndecodableValues.report(
+                context, format, failure.key(), failure.version(), reason, context.dispatcher()::logLater);
     }
 
     private void finishEvent() {

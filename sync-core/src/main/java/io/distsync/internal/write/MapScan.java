@@ -49,7 +49,7 @@ final class MapScan<V> {
             try {
                 entries.add(new MapEntry<>(lastKey, client.format().versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
-                UndecodableValues.report(client.context(), client.format(), lastKey, entry.version(), e);
+                UndecodableValues.report(client.context(), client.format(), lastKey, entry.version(), e, Runnable::run);
             }
         }
         return page.more()

@@ -65,7 +65,11 @@ class UndecodableValuesTest {
         }
 
         eventually().untilAsserted(() -> assertThat(errors).hasValue(20));
-        assertThat(lines(Level.ERROR)).singleElement().asString().contains("prices");
+        eventually()
+                .untilAsserted(() -> assertThat(lines(Level.ERROR))
+                        .singleElement()
+                        .asString()
+                        .contains("prices"));
     }
 
     @Test
