@@ -1,5 +1,6 @@
 package io.distsync.boot.web;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
 
 /** Sends the {@link SyncStream} that a controller or a handler function of WebFlux returns as a body. */
@@ -30,6 +32,9 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
     /** The time that the filters have to pass the first bytes on. */
     private static final Duration FIRST_WRITE = Duration.ofSeconds(5);
+
+    /** The time that the server has to end a response after a failed write. Tomcat fails if another thread does so at the same time. */
+    private static final Duration FAILED_WRITE = LAST_WRITE.dividedBy(2);
 
     private final OpenStreams streams;
     private final Supplier<List<HttpMessageWriter<?>>> writers;
@@ -90,7 +95,10 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
                     .doOnNext(piece -> begun.tryEmitEmpty());
             return Mono.firstWithSignal(
                     response.writeAndFlushWith(pieces.map(
-                            piece -> Mono.just(response.bufferFactory().wrap(piece)))),
+                                    piece -> Mono.just(response.bufferFactory().wrap(piece))))
+                            .onErrorResume(
+                                    IOException.class,
+                                    lost -> Mono.delay(FAILED_WRITE).then(Mono.error(lost))),
                     begun.asMono().then(Mono.delay(FIRST_WRITE)).then(Mono.defer(() -> failUnlessCommitted(response))),
                     ended.asMono().then(Mono.delay(LAST_WRITE)).then(Mono.fromRunnable(() -> disconnect(response))));
         });
@@ -126,11 +134,18 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
     }
 
     private static void start(OpenStreams.Stream stream, FluxSink<byte[]> sink, Sinks.Empty<Void> ended) {
-        sink.onRequest(count -> stream.wake()).onDispose(stream::end);
-        stream.start(new SinkConnection(sink, ended));
+        ResponseLock writing = new ResponseLock();
+        sink.onRequest(count -> stream.wake()).onDispose(() -> {
+            stream.end();
+            if (!Schedulers.isInNonBlockingThread()) {
+                writing.awaitWrite();
+            }
+        });
+        stream.start(new SinkConnection(sink, ended, writing));
     }
 
-    private record SinkConnection(FluxSink<byte[]> sink, Sinks.Empty<Void> ended) implements Connection {
+    private record SinkConnection(FluxSink<byte[]> sink, Sinks.Empty<Void> ended, ResponseLock writing)
+            implements Connection {
 
         @Override
         public boolean isReady() {
@@ -139,7 +154,12 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
         @Override
         public void write(byte[] piece) {
-            sink.next(piece);
+            writing.lock();
+            try {
+                sink.next(piece);
+            } finally {
+                writing.unlock();
+            }
         }
 
         @Override

@@ -5,9 +5,7 @@ import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.WriteListener;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,20 +13,18 @@ import org.slf4j.LoggerFactory;
 final class ServletConnection implements Connection, AsyncListener, WriteListener {
 
     /*
-     * Threads. The container reuses a response after it has reported the end. `writing` makes that report wait for a write in
-     * progress, and `closed` prevents any later one. The wait is limited, because the write may need a lock of the container.
+     * Threads. `writing` makes the container wait for a write in progress when it reports the end, and `closed` prevents any later one.
      *
      * Tomcat reuses a response without any report if a write fails while it is still calling onWritePossible(), and the failure then hits
      * another request. A thread other than the request's therefore sets the listener, because Tomcat finishes that call before the thread returns.
      */
 
     private static final Logger log = LoggerFactory.getLogger(ServletConnection.class);
-    private static final long WRITE_WAIT_SECONDS = 1;
 
     private final OpenStreams.Stream stream;
     private final AsyncContext async;
     private final ServletOutput out;
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ResponseLock writing = new ResponseLock();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Becomes true after the filters of the request have returned, so that they can still add headers. */
@@ -104,7 +100,7 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            awaitWrite();
+            writing.awaitWrite();
             complete();
         }
     }
@@ -114,16 +110,6 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
             async.complete();
         } catch (IllegalStateException e) {
             log.debug("The container has already ended the response of a stream", e);
-        }
-    }
-
-    private void awaitWrite() {
-        try {
-            if (writing.tryLock(WRITE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                writing.unlock();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -142,7 +128,7 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     @Override
     public void onError(AsyncEvent event) {
         closed.set(true);
-        awaitWrite();
+        writing.awaitWrite();
         complete();
         stream.end();
     }
@@ -155,7 +141,7 @@ final class ServletConnection implements Connection, AsyncListener, WriteListene
     @Override
     public void onComplete(AsyncEvent event) {
         closed.set(true);
-        awaitWrite();
+        writing.awaitWrite();
         stream.end();
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -156,6 +157,22 @@ abstract class AbstractStreamServerTest {
         assertThat(first.header("Cache-Control")).contains("no-store");
         assertThat(first.header("X-Accel-Buffering")).isEqualTo("no");
         assertThat(first.header("X-Own")).isEqualTo(form.equals("entity") ? "yes" : "");
+    }
+
+    @Test
+    @FullBuildTest
+    void lostBrowsersFailNoOtherRequest() throws Exception {
+        SyncMap<String> map = map("visited");
+        for (int visit = 0; visit < 1_000; visit++) {
+            Tab tab = new Tab();
+            Response response = connect(context, "/plain/visited", tab);
+            String value = "visit " + visit;
+            eventually().until(() -> !tab.messages().isEmpty());
+            map.put("last", value);
+            eventually().until(() -> response.end().isDone() || tab.values().containsValue(value));
+            assertThat(response.end()).as(value).isNotDone();
+            response.http().body().close();
+        }
     }
 
     @Test
