@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.core.GenericTypeResolver;
@@ -135,7 +136,9 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
             if (converter instanceof GenericHttpMessageConverter<Object> generic) {
                 generic.write(body, type.getType(), mediaType, buffer);
             } else if (converter instanceof SmartHttpMessageConverter<Object> smart) {
-                smart.write(body, type, mediaType, buffer, hints);
+                // Spring MVC passes the type of the contents for an Optional.
+                smart.write(
+                        body, type.toClass() == Optional.class ? type.getGeneric() : type, mediaType, buffer, hints);
             } else {
                 converter.write(body, mediaType, buffer);
             }

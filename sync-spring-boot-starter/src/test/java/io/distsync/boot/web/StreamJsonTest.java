@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +65,16 @@ class StreamJsonTest {
     @DisplayName("F65: a value has the JSON of a plain response in Spring MVC")
     void valuesEqualThePlainResponsesOfMvc(String setup) throws IOException {
         compare(mvc(setup).properties(CONVERTERS + true).run());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void optionalEqualsItsPlainResponse(boolean useConverters) throws IOException {
+        try (var context = mvc("default").properties(CONVERTERS + useConverters).run();
+                Visitor visitor = new Visitor(context)) {
+            assertThat(visitor.follow("/stream/optional").tab().values())
+                    .containsEntry("key", visitor.get("/plain/optional").body());
+        }
     }
 
     @Test
@@ -337,6 +348,11 @@ class StreamJsonTest {
             return ZOE;
         }
 
+        @GetMapping("/optional")
+        Optional<Asset> optional() {
+            return Optional.of(new Desk(3));
+        }
+
         @GetMapping("/subclass")
         Asset subclass() {
             return new Desk(3);
@@ -407,6 +423,11 @@ class StreamJsonTest {
         @JsonView(Public.class)
         Object untyped() {
             return streamOf(ZOE);
+        }
+
+        @GetMapping("/optional")
+        SyncStream<Optional<Asset>> optional() {
+            return streamOf(Optional.of(new Desk(3)));
         }
 
         @GetMapping("/subclass")
