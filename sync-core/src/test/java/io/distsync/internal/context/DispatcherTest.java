@@ -2,6 +2,7 @@ package io.distsync.internal.context;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
@@ -88,5 +89,13 @@ class DispatcherTest {
         time.advance(Duration.ofSeconds(2));
 
         assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(BOUND);
+    }
+
+    @Test
+    void logStatementRunsAtTheThreadLimit() {
+        AtomicBoolean logged = new AtomicBoolean();
+        atLimit.set(true);
+        assertThatCode(() -> dispatcher.logLater(() -> logged.set(true))).doesNotThrowAnyException();
+        assertThat(logged).isTrue();
     }
 }
