@@ -254,13 +254,8 @@ class VirtualThreadsTest {
         };
     }
 
-    @SuppressWarnings("deprecation") // Thread.threadId() needs JDK 19.
     private static int countHeldMonitors() {
-        long[] current = {Thread.currentThread().getId()};
-        return ManagementFactory.getThreadMXBean()
-                .getThreadInfo(current, true, false)[0]
-                .getLockedMonitors()
-                .length;
+        return HeldMonitors.classNames().size();
     }
 
     /** Samples the callers until the current thread is interrupted, and collects the callers that would be pinned. */

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class RecordFeed {
 
     /*
-     * Threads. One dedicated thread polls, and only it uses the consumer and the assemblers' contents. The monitor
+     * Threads. One dedicated thread polls, and only it writes "assigned" and uses the consumer and the assemblers' contents. The monitor
      * guards the subscriptions and the wanted partitions. The thread applies them before each poll, and waits on the
      * monitor while there are none. The admin client looks up offsets asynchronously, so an unreachable broker blocks
      * no caller. Any thread may read "assigned" and "assemblers".
@@ -295,21 +295,26 @@ final class RecordFeed {
     }
 
     /** Assigns the wanted partitions to the consumer. Returns false if there are none. */
-    private synchronized boolean assign(Consumer<byte[], byte[]> consumer) {
-        if (closed || located.isEmpty()) {
-            return false;
-        }
-        if (changed) {
+    private boolean assign(Consumer<byte[], byte[]> consumer) {
+        Map<TopicPartition, Long> wanted;
+        synchronized (this) {
+            if (closed || located.isEmpty()) {
+                return false;
+            }
+            if (!changed) {
+                return true;
+            }
             changed = false;
-            Set<TopicPartition> before = assigned;
-            consumer.assign(located.keySet());
-            located.forEach((partition, end) -> {
-                if (!before.contains(partition)) {
-                    consumer.seek(partition, end);
-                }
-            });
-            assigned = Set.copyOf(located.keySet());
+            wanted = new HashMap<>(located);
         }
+        // The consumer logs. Before JDK 24, that could deadlock with virtual threads that await the monitor.
+        consumer.assign(wanted.keySet());
+        wanted.forEach((partition, end) -> {
+            if (!assigned.contains(partition)) {
+                consumer.seek(partition, end);
+            }
+        });
+        assigned = Set.copyOf(wanted.keySet());
         return true;
     }
 

@@ -3,12 +3,19 @@ package io.distsync.backend.kafka;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.distsync.HeldMonitors;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -23,6 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** Gives each client the errors that it treats as fatal. The node is alone, so no other node can send for it. */
 @ServerTest
@@ -137,6 +145,33 @@ class KafkaClientRecoveryTest {
 
         assertRecordsArrive();
         assertThat(injected).hasValue(0);
+    }
+
+    /** Before JDK 24, a wait for the appender would deadlock with virtual threads that await such a monitor. */
+    @Test
+    void consumerLogsOutsideTheMonitorsOfTheLibrary() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        List<String> monitors = new CopyOnWriteArrayList<>();
+        var appender = new UnsynchronizedAppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                lines.add(line.getMessage());
+                monitors.addAll(HeldMonitors.classNames());
+            }
+        };
+        Logger consumer = (Logger) LoggerFactory.getLogger("org.apache.kafka.clients.consumer");
+        appender.start();
+        consumer.addAppender(appender);
+        consumer.setLevel(Level.INFO);
+        try {
+            connect(Map.of());
+            assertRecordsArrive();
+        } finally {
+            consumer.setLevel(null);
+            consumer.detachAppender(appender);
+        }
+        assertThat(lines).anyMatch(line -> line.contains("Seeking to offset"));
+        assertThat(monitors).noneMatch(name -> name.startsWith("io.distsync."));
     }
 
     private void connect(Map<String, ?> overrides) {
