@@ -100,8 +100,16 @@ abstract class ConnectionCases {
             subscriber.awaitState(FeedState.CURRENT);
 
             List<FeedState> states = subscriber.states();
+            // A read that is in flight can fail before the backend notices the outage.
             assertThat(states.subList(before - 1, states.size()))
-                    .containsExactly(FeedState.CURRENT, FeedState.STALE, FeedState.RESYNCING, FeedState.CURRENT);
+                    .isIn(
+                            List.of(FeedState.CURRENT, FeedState.STALE, FeedState.RESYNCING, FeedState.CURRENT),
+                            List.of(
+                                    FeedState.CURRENT,
+                                    FeedState.RESYNCING,
+                                    FeedState.STALE,
+                                    FeedState.RESYNCING,
+                                    FeedState.CURRENT));
         }
     }
 
