@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The backend of a simulated node. Each request and reply takes a random time, unless a fault delays or drops it. */
@@ -57,6 +58,9 @@ public final class SimulatedLink extends AbstractSyncBackend {
 
     private int calls;
     private long distanceMillis;
+    private long commitDelayMillis;
+    private Predicate<String> isStalled = topic -> false;
+    private long stalledUntil;
     private boolean clockHangs;
     private boolean readsForFollower;
 
@@ -133,6 +137,31 @@ public final class SimulatedLink extends AbstractSyncBackend {
         distanceMillis = millis;
     }
 
+    /** Delays the reply to each commit, as the wait for a silent broker does. */
+    void setCommitDelay(long millis) {
+        commitDelayMillis = millis;
+    }
+
+    /** Holds back the replies to the calls of some topics, as a hung server of a cluster does. */
+    void stall(Predicate<String> topics, long millis) {
+        isStalled = topics;
+        stalledUntil = Math.max(stalledUntil, world.now() + millis);
+    }
+
+    private long stallMillis(String topic) {
+        return isStalled.test(topic) ? Math.max(0, stalledUntil - world.now()) : 0;
+    }
+
+    private <T> CompletionStage<T> delay(T reply, long millis) {
+        CompletableFuture<T> delayed = new CompletableFuture<>();
+        if (millis == 0) {
+            delayed.complete(reply);
+        } else {
+            process.after(millis, () -> delayed.complete(reply));
+        }
+        return delayed;
+    }
+
     /** Returns the number of requests. */
     public int calls() {
         return calls;
@@ -153,7 +182,8 @@ public final class SimulatedLink extends AbstractSyncBackend {
     @Override
     protected CompletionStage<Page> doRead(String topic, Selection selection) {
         if (!readsForFollower) {
-            return call(() -> readForCaller(topic, selection));
+            return call(world.store.unitsOfRead(topic, selection), () -> readForCaller(topic, selection))
+                    .thenCompose(page -> delay(page, stallMillis(topic)));
         }
         if (!(selection instanceof Selection.Range range)) {
             return call(() -> feed(topic).countRead(selection, world.store.read(topic, selection)));
@@ -200,6 +230,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
     protected CompletionStage<CommitResult> doCommit(Commit commit) {
         Commit encoded = Transfers.commit(commit);
         return call(1 + encoded.mutations().size() + encoded.payloadBytes() / 1_000, () -> apply(encoded))
+                .thenCompose(reply -> delay(reply, commitDelayMillis + stallMillis(commit.topic())))
                 .thenApply(reply -> {
                     turns.onReply(commit, reply.contendedKeys());
                     return reply.result();

@@ -41,7 +41,7 @@ public final class SimulatedNode {
                 process,
                 process.threads(),
                 new ServiceContext.Settings(
-                        TIMEOUT, Duration.ZERO, 1_000, world.sizes.listenerBuffer(), retention, false, false));
+                        world.timeout, Duration.ZERO, 1_000, world.sizes.listenerBuffer(), retention, false, false));
     }
 
     public void kill() {

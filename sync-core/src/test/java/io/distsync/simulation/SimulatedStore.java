@@ -4,6 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
@@ -62,9 +63,17 @@ public final class SimulatedStore {
         return epochAfterLoss;
     }
 
-    /** Limits the work of the store. Each request is one unit, and so is each mutation and each kilobyte of a commit. */
+    /** Limits the work of the store. Each request is one unit, and so is each mutation and each kilobyte of values. */
     void setCapacity(int unitsPerSecond) {
         nanosPerUnit = 1_000_000_000L / unitsPerSecond;
+    }
+
+    long unitsOfRead(String topic, Selection selection) {
+        List<Entry> entries =
+                nanosPerUnit == 0 ? List.of() : read(topic, selection).entries();
+        long bytes =
+                entries.stream().mapToLong(entry -> entry.payload().knownSize()).sum();
+        return 1 + bytes / 1_000;
     }
 
     /** Serves a request after those that have arrived before it. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,6 +49,9 @@ public final class Simulation implements AutoCloseable {
     public final List<String> warnings = new ArrayList<>();
 
     final Set<Situation> reached = EnumSet.noneOf(Situation.class);
+
+    /** The timeout of the nodes that start from now on. */
+    Duration timeout = SimulatedNode.TIMEOUT;
 
     private final long seed;
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.distsync");
