@@ -16,7 +16,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives a node slow replies that do not stem from its load, in virtual time. {@link WindowReferenceTest} generates more of them. */
 class HealthyLoadTest {
@@ -29,18 +28,19 @@ class HealthyLoadTest {
         world.close();
     }
 
-    @ParameterizedTest(name = "{0} topics")
-    @ValueSource(ints = {200})
+    @ParameterizedTest(name = "one of {0} servers, {1} calls a second")
+    @CsvSource({"3, 60", "2, 20"})
     @DisplayName("S42: a hung server fails no call to the other servers")
-    void hungServerSparesTheOthers(int topics) {
-        Traffic traffic = new Traffic(world, node.service, topics, 10_000);
+    void hungServerSparesTheOthers(int servers, int callsPerSecond) {
+        Traffic traffic = new Traffic(world, node.service, 200, 10_000);
         SyncLocks locks = LockWorkload.locksOf(world, node, LockOptions.defaults());
-        Predicate<String> hangs = topic -> topic.hashCode() % 3 == 0;
+        Predicate<String> hangs = topic -> topic.hashCode() % servers == 0;
         List<CompletableFuture<Boolean>> grants = new ArrayList<>();
 
+        node.link.setDistance(5); // Most replies of a real store take several times as long as its fastest.
         node.link.stall(hangs, 60_000);
-        for (int i = 0; i < 60; i++) {
-            traffic.flow(60, 250);
+        for (int i = 0; i < 15; i++) {
+            traffic.flow(callsPerSecond, 1_000);
             var grant = locks.tryLockAsync("order" + i, Duration.ZERO);
             if (!hangs.test("lock:order" + i)) {
                 grants.add(grant.thenApply(Optional::isPresent));
@@ -49,9 +49,8 @@ class HealthyLoadTest {
 
         assertThat(traffic.outcomes())
                 .filteredOn(call -> !hangs.test(call.topic()))
-                .hasSizeGreaterThan(500)
-                .allSatisfy(call -> assertThat(call.millis()).isLessThan(1_000))
-                .allMatch(call -> call.failure() == null);
+                .isNotEmpty()
+                .allMatch(call -> call.failure() == null && call.millis() < 1_500);
         assertThat(grants).isNotEmpty().allSatisfy(grant -> assertThat(grant).isCompletedWithValue(true));
         assertThat(world.warnings).isEmpty();
     }

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Offers three nodes more calls than their store can take, in virtual time. */
-@SlowTest
 class OverloadTest {
 
     private static final int UNITS_PER_SECOND = 400;
@@ -93,6 +92,7 @@ class OverloadTest {
         "LARGE_PUTS, 10"
     })
     @DisplayName("S42: an overloaded node keeps its throughput and its leases, and recovers within one timeout")
+    @SlowTest
     void keepsThroughputAndLeases(Work work, int factor) {
         List<LockGrant> grants = world.nodes.stream()
                 .map(node -> acquire(LockWorkload.locksOf(world, node), node.name))
@@ -139,6 +139,7 @@ class OverloadTest {
         "UPDATES_OF_STATES, 520, 400, 0"
     })
     @DisplayName("S42: a burst that needs less than 80 % of the timeout succeeds")
+    @SlowTest
     void burstSucceeds(Work work, int calls, int unitsPerSecond, int distanceMillis) {
         SimulatedNode node = world.node("a");
         world.store.setCapacity(unitsPerSecond);
@@ -170,6 +171,7 @@ class OverloadTest {
 
     @Test
     @DisplayName("S42: a flood of calls to one topic leaves room for the other topics")
+    @SlowTest
     void quietTopicIsNotShed() {
         List<CompletableFuture<?>> quiet = new ArrayList<>();
         for (int second = 0; second < 15; second++) {
@@ -201,6 +203,7 @@ class OverloadTest {
     @CsvSource({"2, 15", "10, 15", "2, 3", "10, 3"})
     @DisplayName(
             "S42: a flood of acquisitions leaves room for the work of the holders, and does not shorten their leases")
+    @SlowTest
     void holdersOfLocksMakeProgress(int factor, int leaseSeconds) {
         lockOptions = lockOptions.withLease(Duration.ofSeconds(leaseSeconds));
         double capacity = measureCapacity(Work.UPDATES_UNDER_LOCKS);
@@ -215,6 +218,7 @@ class OverloadTest {
 
     @Test
     @DisplayName("S42: values that the store cannot take in time do not fill the heap")
+    @SlowTest
     void waitingValuesAreBounded() {
         world.nodes.forEach(
                 node -> RecipeMap.of(map(node, "map")).context().memoryBudget().setViewLimit(6_000_000));
@@ -231,6 +235,7 @@ class OverloadTest {
     @Test
     @DisplayName(
             "S33: the writes that an overloaded node does not shed keep their order, and the others have no effect")
+    @SlowTest
     void writesKeepTheirOrder() {
         SyncMap<Long> map = map(world.node("a"), "ordered");
         List<Long> stored = new ArrayList<>();
@@ -261,6 +266,7 @@ class OverloadTest {
 
     @Test
     @DisplayName("S42: acquisitions that the store cannot take in time do not fill the heap")
+    @SlowTest
     void waitingAcquisitionsAreBounded() {
         world.nodes.forEach(
                 node -> RecipeMap.of(map(node, "map")).context().memoryBudget().setViewLimit(3_000_000));
@@ -299,6 +305,7 @@ class OverloadTest {
     }
 
     @Test
+    @SlowTest
     void outageIsNoOverload() {
         world.store.setCapacity(100_000);
         offer(Work.READS_AND_UPDATES, 300, 1);

@@ -16,9 +16,11 @@ final class ProvenRoom {
      * Bound. A store that has worked off a load within one round trip needs at most n round trips for n times that load. This time
      * stays within the patience that the leases permit.
      *
-     * Base. It falls with any faster reply, and rises if a reply is slower than its load explains. If no reply is prompt for a
-     * while, the node tries the present round trip as its base, with a small gain. A real queue then grows and ends the trial.
-     * The capacity may have changed with the base, so the proof covers only what the store has answered since.
+     * Base. It falls with any faster reply. It rises if a request that has found no backlog is slower than its load explains. The
+     * capacity may have changed too, so the proof covers only what the store has answered since.
+     *
+     * Trials. Behind a backlog, distance looks like the queue of other nodes. If no reply is prompt for a while, the node tries
+     * the present round trip as its base, with a small gain. A queue then grows, which refutes that base until the next trial.
      */
 
     private static final double LARGE_GAIN = 8;
@@ -32,7 +34,11 @@ final class ProvenRoom {
     /** A delay of this length can stem from the node's own threads. */
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private static final long TRIAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_TRIAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_TRIAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** A base stands once the load has grown by this factor without a delay. */
+    private static final int CONFIRMING_GROWTH = 2;
 
     /** With fewer round trips in a timeout, a burst cannot wait for its proof. */
     private static final int ROUND_TRIPS_FOR_PROOF = 4;
@@ -50,13 +56,23 @@ final class ProvenRoom {
         OVERLOAD
     }
 
+    private enum Base {
+        OBSERVED,
+        ON_TRIAL,
+        CONFIRMED,
+        REFUTED
+    }
+
     /** A round trip that has ended at the given time. */
     record Reply(long load, long nanos, long at) {}
 
     private final long timeoutNanos;
     private long baseNanos = Long.MAX_VALUE;
     private long bytesSinceBase;
-    private boolean isTrial;
+    private Base base = Base.OBSERVED;
+    private long loadAtBase;
+    private long nanosAtBase;
+    private long trialIntervalNanos = MIN_TRIAL_INTERVAL_NANOS;
     private Reply lastPrompt = new Reply(0, 0, 0);
     private Reply proof = lastPrompt;
     private double gain;
@@ -82,16 +98,28 @@ final class ProvenRoom {
         return baseNanos > timeoutNanos / ROUND_TRIPS_FOR_PROOF;
     }
 
-    /** @param bytes the weight of the answered request alone */
-    void onReply(Reply reply, long bytes, Demand demand) {
+    /**
+     * @param bytes the weight of the answered request alone
+     * @param atSend the demand when the request was sent
+     */
+    void onReply(Reply reply, long bytes, Demand atSend, Demand demand) {
+        if (demand == Demand.SATISFIED) {
+            base = Base.OBSERVED;
+            trialIntervalNanos = MIN_TRIAL_INTERVAL_NANOS;
+        }
+        if (base != Base.OBSERVED && reply.nanos < nanosAtBase - toleranceNanos(demand)) {
+            base = Base.REFUTED; // Unlike a queue, a distance does not fluctuate.
+        }
         baseNanos = Math.min(baseNanos, reply.nanos);
         bytesSinceBase += bytes;
-        boolean isDelayed = promptness(reply, demand) < 1;
+        boolean isDelayed = base == Base.REFUTED || promptness(reply, demand) < 1;
         if (isDelayed) {
-            raiseBase(reply, demand);
+            onDelay(reply, atSend, demand);
         } else {
             lastPrompt = reply;
-            isTrial &= demand != Demand.SATISFIED;
+            if (base == Base.ON_TRIAL && Math.min(reply.load, bytesSinceBase) > CONFIRMING_GROWTH * loadAtBase) {
+                base = Base.CONFIRMED;
+            }
         }
         long load = Math.min(reply.load, bytesSinceBase);
         double replyGain = gainOf(reply, demand);
@@ -101,14 +129,24 @@ final class ProvenRoom {
         }
     }
 
-    private void raiseBase(Reply reply, Demand demand) {
-        boolean hasMoved = demand != Demand.OVERLOAD && !isExplainedByLoad(reply);
-        if (hasMoved || reply.at - lastPrompt.at > TRIAL_INTERVAL_NANOS) {
-            baseNanos = reply.nanos;
-            bytesSinceBase = 0;
-            isTrial = !hasMoved;
-            lastPrompt = reply;
+    private void onDelay(Reply reply, Demand atSend, Demand demand) {
+        if (atSend == Demand.SATISFIED && !isExplainedByLoad(reply)) {
+            raiseBase(reply, Base.OBSERVED);
+        } else if (reply.at - lastPrompt.at > trialIntervalNanos) {
+            raiseBase(reply, base == Base.CONFIRMED ? Base.REFUTED : Base.ON_TRIAL);
+            trialIntervalNanos = Math.min(2 * trialIntervalNanos, MAX_TRIAL_INTERVAL_NANOS);
+        } else if (isCautious(demand) && base != Base.CONFIRMED) {
+            base = Base.REFUTED;
         }
+    }
+
+    private void raiseBase(Reply reply, Base kind) {
+        base = kind;
+        baseNanos = reply.nanos;
+        nanosAtBase = reply.nanos;
+        bytesSinceBase = 0;
+        loadAtBase = Math.max(reply.load, StorePace.MIN_BYTES);
+        lastPrompt = reply;
     }
 
     /** If the load has grown much, that of other nodes may have grown too. */
@@ -120,8 +158,10 @@ final class ProvenRoom {
     /** A delayed reply leaves the part of its load that the link holds without a queue. */
     private double gainOf(Reply reply, Demand demand) {
         double promptness = promptness(reply, demand);
-        if (promptness < 1) {
-            return isCautious(demand) ? 0 : (double) baseNanos / reply.nanos;
+        if (base == Base.REFUTED) {
+            return 0;
+        } else if (promptness < 1) {
+            return (double) baseNanos / reply.nanos;
         }
         boolean isNeeded = demand == Demand.WAITING || isTimeoutShort();
         return Math.min(promptness, isNeeded && !isCautious(demand) ? LARGE_GAIN : SMALL_GAIN);
@@ -129,11 +169,14 @@ final class ProvenRoom {
 
     /** Returns how many times the delay of the reply fits into the tolerance. */
     private double promptness(Reply reply, Demand demand) {
-        double tolerance = JITTER_NANOS + baseNanos * (isCautious(demand) ? CAUTIOUS_TOLERANCE : TOLERANCE);
-        return tolerance / Math.max(1, reply.nanos - baseNanos);
+        return toleranceNanos(demand) / Math.max(1, reply.nanos - baseNanos);
+    }
+
+    private double toleranceNanos(Demand demand) {
+        return JITTER_NANOS + baseNanos * (isCautious(demand) ? CAUTIOUS_TOLERANCE : TOLERANCE);
     }
 
     private boolean isCautious(Demand demand) {
-        return isTrial || demand == Demand.OVERLOAD;
+        return base != Base.OBSERVED || demand == Demand.OVERLOAD;
     }
 }
