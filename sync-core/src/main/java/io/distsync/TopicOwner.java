@@ -31,7 +31,11 @@ public final class TopicOwner {
     /** A way in which a recipe's topics are treated differently from an application's topics. */
     public enum Trait {
 
-        /** Neither writes nor listener calls are traced. Use it if the recipe writes in the background. */
+        /**
+         * Neither writes nor listener calls are traced. Use it if the recipe writes in the background. The writes of an application's
+         * recipe also go ahead of the calls that wait on an overloaded node. With {@link #SHARED_METERS}, commits that only add
+         * sequential keys wait as the acquisitions of locks do.
+         */
         UNTRACED,
 
         /** Listener calls are not traced. Use it if the listeners run only the recipe's own code. */

@@ -9,6 +9,7 @@ import io.distsync.TopicOwner;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.SyncException;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.service.RecipeMap;
@@ -26,7 +27,8 @@ final class AuditTrail implements ResourceKind {
     static final int CAPACITY = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(AuditTrail.class);
-    private static final TopicOwner OWNER = TopicOwner.declare("sync.audit:", TopicOwner.Trait.UNTRACED);
+    private static final TopicOwner OWNER =
+            TopicPriority.COORDINATION.declareOwner("sync.audit:", TopicOwner.Trait.UNTRACED);
     private static final Topic<AuditRecord> TOPIC = Topic.of(OWNER.topicName("actions"), AuditRecord.class)
             .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS));
 

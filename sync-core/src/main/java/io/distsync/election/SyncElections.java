@@ -7,6 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -51,8 +52,8 @@ public final class SyncElections implements AutoCloseable {
      * threads of callers and of the service.
      */
 
-    private static final TopicOwner OWNER =
-            TopicOwner.declare("election:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
+    private static final TopicOwner OWNER = TopicPriority.COORDINATION.declareOwner(
+            "election:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
 
     private static final Logger log = LoggerFactory.getLogger(SyncElections.class);
 

@@ -13,6 +13,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.event.internal.format.Binary;
 import io.distsync.event.internal.format.Keys;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.value.Mutability;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapReadModel<E, V> extends ReadModel<E> {
 
-    static final TopicOwner OWNER = TopicOwner.declare("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
+    static final TopicOwner OWNER =
+            TopicPriority.ORDINARY.declareOwner("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final String FENCE = "owner";
     private static final String UPGRADE_FENCE = "upgrade";

@@ -9,6 +9,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
 import io.distsync.event.internal.append.Futures;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
@@ -23,7 +24,8 @@ import java.util.function.Function;
 /** The projections and event handlers of one event store: their shared records, and the open projections of this node. Thread-safe. */
 final class ProjectionRegistry {
 
-    static final TopicOwner OWNER = TopicOwner.declare("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
+    static final TopicOwner OWNER =
+            TopicPriority.COORDINATION.declareOwner("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private final SyncMap<ProjectionRecord> records;
     private final Scheduler scheduler;

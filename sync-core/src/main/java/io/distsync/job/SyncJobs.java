@@ -7,6 +7,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -49,7 +50,8 @@ public final class SyncJobs implements AutoCloseable {
 
     /* Threads. One mailbox holds all state, and tasks run on callback threads. The monitor orders scheduling with close(). */
 
-    static final TopicOwner OWNER = TopicOwner.declare("sync.jobs:", Trait.UNTRACED, Trait.COORDINATES_BY_WRITING);
+    static final TopicOwner OWNER =
+            TopicPriority.COORDINATION.declareOwner("sync.jobs:", Trait.UNTRACED, Trait.COORDINATES_BY_WRITING);
 
     private static final int MAX_NAME_LENGTH = 500;
 

@@ -6,6 +6,7 @@ import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.TransactionWatch;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.CallResults;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.queue.Contender;
@@ -48,8 +49,8 @@ public final class SyncLocks implements AutoCloseable {
      * Threads. This class has no mutable state. LeaseQueues manages the requests and their threads.
      */
 
-    private static final TopicOwner OWNER =
-            TopicOwner.declare("lock:", Trait.UNTRACED, Trait.SHARED_METERS, Trait.COORDINATES_BY_WRITING);
+    private static final TopicOwner OWNER = TopicPriority.QUEUE.declareOwner(
+            "lock:", Trait.UNTRACED, Trait.SHARED_METERS, Trait.COORDINATES_BY_WRITING);
 
     /**
      * The idle time after which the store may drop the topic of a free lock. It is short because an application may use

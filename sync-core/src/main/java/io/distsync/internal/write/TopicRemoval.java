@@ -100,7 +100,7 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
     }
 
     private CompletableFuture<?> readPage() {
-        return send(ReadOperation.of(client(), Selection.first("", Limits.MAX_MUTATIONS), Function.identity()))
+        return send(new PageRead<>(client(), Selection.first("", Limits.MAX_MUTATIONS), Function.identity()))
                 .thenCompose(this::onPage);
     }
 

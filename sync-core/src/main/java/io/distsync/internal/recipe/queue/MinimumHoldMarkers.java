@@ -9,6 +9,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.recipe.inventory.TopicContents;
 import io.distsync.time.TimeSource;
@@ -29,7 +30,8 @@ import java.util.Optional;
  */
 public final class MinimumHoldMarkers {
 
-    private static final TopicOwner OWNER = TopicOwner.declare("held:", Trait.UNTRACED, Trait.SHARED_METERS);
+    private static final TopicOwner OWNER =
+            TopicPriority.QUEUE.declareOwner("held:", Trait.UNTRACED, Trait.SHARED_METERS);
 
     /** The clocks of two nodes may differ by this much without shortening a minimum hold. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(30);

@@ -13,6 +13,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.SyncException;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -30,7 +31,8 @@ final class QueueNotices {
 
     private static final Logger log = LoggerFactory.getLogger(QueueNotices.class);
 
-    private static final TopicOwner OWNER = TopicOwner.declare("queue-notices:", Trait.UNTRACED, Trait.SHARED_METERS);
+    private static final TopicOwner OWNER =
+            TopicPriority.QUEUE.declareOwner("queue-notices:", Trait.UNTRACED, Trait.SHARED_METERS);
 
     /** A notice stays this long, for the nodes that subscribe after it was posted. */
     private static final Duration LIFETIME = Duration.ofMinutes(1);
