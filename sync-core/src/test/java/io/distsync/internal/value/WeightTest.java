@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +21,53 @@ class WeightTest {
     private record Ids(Set<Long> ids) {}
 
     private record Branch(List<Branch> others) {}
+
+    private record Counted(Object texts, long counter) {}
+
+    private static final List<String> TEXTS =
+            IntStream.range(0, 1_000).mapToObj(i -> "x".repeat(1_000) + i).toList();
+
+    @Test
+    void sharedFieldCountsNothing() {
+        assertThat(Weight.beyond(new Counted(TEXTS, 2), new Counted(TEXTS, 1))).isEqualTo(24);
+    }
+
+    @Test
+    void replacedElementCountsWithoutItsSharedParts() {
+        Object before = Map.of("a", Optional.of(new Counted(TEXTS, 1)), "b", TEXTS);
+        Object after = Map.of("a", Optional.of(new Counted(TEXTS, 2)), "b", TEXTS);
+
+        assertThat(Weight.beyond(after, before)).isBetween(24, 200);
+    }
+
+    @Test
+    void editedListCountsItsReferencesAndItsNewElements() {
+        Random random = new Random(1);
+        for (int trial = 0; trial < 200; trial++) {
+            List<String> edited = new ArrayList<>(TEXTS);
+            for (int edits = trial % 20; edits > 0; edits--) {
+                int index = random.nextInt(edited.size());
+                switch (random.nextInt(5)) {
+                    case 0 -> edited.add(index, "y".repeat(10_000));
+                    case 1 -> edited.set(index, "y".repeat(10_000));
+                    case 2 -> edited.remove(index);
+                    case 3 -> Collections.rotate(edited, index);
+                    default -> Collections.swap(edited, 0, index);
+                }
+            }
+            long added = edited.stream().filter(text -> text.startsWith("y")).count();
+
+            assertThat(Weight.beyond(edited, TEXTS)).isEqualTo(48 + 4L * edited.size() + 10_044 * added);
+        }
+    }
+
+    @Test
+    void equalCopyCountsInFull() {
+        List<String> copy =
+                TEXTS.stream().map(text -> new String(text.toCharArray())).toList();
+
+        assertThat(Weight.beyond(copy, TEXTS)).isCloseTo(Weight.of(copy), withinPercentage(1));
+    }
 
     @Test
     void setCountsItsNodesAndItsBoxes() {
