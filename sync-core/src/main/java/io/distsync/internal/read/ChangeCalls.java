@@ -59,10 +59,10 @@ final class ChangeCalls<V> {
         return demand.isForState() ? Range.STATE : Range.ofPrefix(demand.prefix());
     }
 
-    static Pace paceOf(Demand demand) {
+    static StepMode stepModeOf(Demand demand) {
         return demand.calls() == Calls.LATEST_STATE
-                ? Pace.LATEST_STATE
-                : demand.isForState() ? Pace.STATES : Pace.COMMITS;
+                ? StepMode.LATEST_STATE
+                : demand.isForState() ? StepMode.STATES : StepMode.COMMITS;
     }
 
     static boolean needsValues(MapListener<?> listener) {

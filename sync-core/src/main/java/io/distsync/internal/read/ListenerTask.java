@@ -37,9 +37,9 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     private long resets;
     private volatile boolean loaded;
 
-    ListenerTask(String name, View<T> view, Range range, Pace pace, Keep keep) {
+    ListenerTask(String name, View<T> view, Range range, StepMode stepMode, Keep keep) {
         super(view.context);
-        this.cursor = new ViewCursor<>(view, range, pace, keep, this::wake);
+        this.cursor = new ViewCursor<>(view, range, stepMode, keep, this::wake);
         this.topic = view.format.givenName();
         this.name = name;
 
@@ -168,7 +168,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     }
 
     final SyncStatus.ListenerStatus status() {
-        Delivery delivery = cursor.pace == Pace.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY;
+        Delivery delivery = cursor.stepMode == StepMode.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY;
         return new SyncStatus.ListenerStatus(name, delivery, cursor.lag(), delivered, failed, resets);
     }
 }

@@ -35,7 +35,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
                         : listener.getClass().getName(),
                 view,
                 listener instanceof MethodListener<V> method ? ChangeCalls.rangeOf(method.demand()) : view.range,
-                ChangeCalls.paceOf(ChangeCalls.demandOf(listener)),
+                ChangeCalls.stepModeOf(ChangeCalls.demandOf(listener)),
                 !view.hasSnapshots() ? Keep.NOTHING : ChangeCalls.needsValues(listener) ? Keep.VALUES : Keep.VERSIONS);
         MapListenerForm form = MapListenerForm.of(listener);
         this.listener = listener;

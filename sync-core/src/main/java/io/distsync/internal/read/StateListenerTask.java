@@ -19,7 +19,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
                 callbacks.name(),
                 view,
                 view.stateRange,
-                delivery == Delivery.EVERY ? Pace.STATES : Pace.LATEST_STATE,
+                delivery == Delivery.EVERY ? StepMode.STATES : StepMode.LATEST_STATE,
                 Keep.NOTHING);
         this.view = view;
         this.callbacks = callbacks;
@@ -50,10 +50,10 @@ final class StateListenerTask<T> extends ListenerTask<T> {
         if (jump.pages() != null || missed != null) {
             jump.to().errors(cursor.range).forEach(this::report);
         }
-        if (missed != null && cursor.pace == Pace.STATES) {
+        if (missed != null && cursor.stepMode == StepMode.STATES) {
             reset(state, missed.cause() == ResetCause.OVERFLOW ? state.version() : jump.position(), missed.cause());
         } else if (isDone() ? !state.version().equals(lastDelivered) : state.present()) {
-            deliverState(state, cursor.pace == Pace.STATES ? Map.of() : view.headersOf(state.version()));
+            deliverState(state, cursor.stepMode == StepMode.STATES ? Map.of() : view.headersOf(state.version()));
         }
         markLoaded();
     }

@@ -1,7 +1,7 @@
 package io.distsync.internal.read;
 
 /** The steps in which a consumer moves. */
-enum Pace {
+enum StepMode {
     /** Each commit, including those during a load. */
     COMMITS,
     /** Each commit after contents that equal the store at their position. */
