@@ -9,6 +9,8 @@ import io.distsync.internal.context.ListenerActivity;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -22,6 +24,8 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
 
     /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
     private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
+
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     final ViewCursor<T> cursor;
 
@@ -137,6 +141,16 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         log.debug("Topic '{}': listener {} is reset from {} to {} because {}", topic, name, from, to, reason);
         resets++;
         context.metrics().reset(topic);
+    }
+
+    /** Warns of a gap. A listener that is too slow for its topic has one after the other, so the warning pauses. */
+    final void reportGap(Version from, Version to, ResetCause cause, String consequence) {
+        long now = context.time().nanos();
+        if (cursor.stepMode != StepMode.LATEST_STATE
+                && context.logLimiter()
+                        .isDue(LogEvent.LISTENER_MISSED_CHANGES, List.of(topic, name), now, WARNING_INTERVAL)) {
+            reportMissedChanges(from, to, cause.description(), consequence);
+        }
     }
 
     final void reportMissedChanges(Version from, Version to, ResetCause cause) {

@@ -3,6 +3,7 @@ package io.distsync.internal.read;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.SyncTracing;
+import io.distsync.TopicOwner;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.internal.context.MethodListener;
 import io.distsync.internal.value.DeferredList;
@@ -20,12 +21,10 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     private final @Nullable ChangeCalls<V> calls; // only for a method, or a listener with previous values
     private final boolean takesSnapshots;
     private boolean takesResets;
-    private boolean hasReportedReset;
 
     /** The gap before the next contents, if the node does not know all entries that the listener had before it. */
     private Step.@Nullable Gap<V> gapWithUnknownEntries;
 
-    private Step.@Nullable Gap<V> overflow;
     private @Nullable CatchUp catchUp; // from the first contents until the listener counts as loaded
 
     MapListenerTask(View<V> view, MapListener<V> listener) {
@@ -101,23 +100,23 @@ final class MapListenerTask<V> extends ListenerTask<V> {
             reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
         } else if (isLate) {
             reportMissedChanges(gap.from(), gap.to(), gap.cause());
-        } else if (gap.cause() == ResetCause.OVERFLOW) {
-            overflow = gap;
+        } else if (!isRecoveringRecipe()) {
+            String consequence = cursor.view.hasSnapshots()
+                    ? "It receives the last value of each changed entry"
+                    : "It continues with the later changes";
+            reportGap(gap.from(), gap.to(), gap.cause(), consequence);
         }
         SyncTracing.Call call = () -> listener.onReset(gap.from(), gap.to());
         takesResets &= !MapListenerForm.ON_RESET.isReachedBy(() -> deliverSignal(call));
-        if (!cursor.view.hasSnapshots()) {
-            reportOnce(gap, "Implement onReset to handle such a gap");
-        } else if (!takesResets && !cursor.knowsAllEntries() && gapWithUnknownEntries == null) {
+        if (cursor.view.hasSnapshots() && !takesResets && !cursor.knowsAllEntries() && gapWithUnknownEntries == null) {
             gapWithUnknownEntries = gap;
         }
     }
 
-    private void reportOnce(Step.Gap<V> gap, String advice) {
-        if (!takesResets && !hasReportedReset) {
-            hasReportedReset = true;
-            reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
-        }
+    /** Returns whether the listener belongs to a recipe and handles a gap itself, so that the application misses nothing. */
+    private boolean isRecoveringRecipe() {
+        return (takesResets || takesSnapshots)
+                && TopicOwner.of(cursor.view.format.topic().name()).isPresent();
     }
 
     private void deliverSignal(SyncTracing.Call call) {
@@ -129,10 +128,9 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     private void deliverContents(Step.Jump<V> jump) {
         jump.to().errors(cursor.range).forEach(this::report);
         if (!takesSnapshots || !deliverSnapshot(jump)) {
-            reportGaps();
+            reportUnknownRemovals();
             deliverDifference(jump);
         }
-        overflow = null;
         gapWithUnknownEntries = null;
     }
 
@@ -158,10 +156,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
         return DeferredList.of(entries, Step.Paged::read, entry -> entry.cell().bytesOfCopy());
     }
 
-    private void reportGaps() {
-        if (overflow != null) {
-            reportOnce(overflow, "It receives the last value of each changed entry");
-        }
+    private void reportUnknownRemovals() {
         Step.Gap<V> gap = gapWithUnknownEntries;
         if (gap != null && cursor.view instanceof PrivateView<V> own) {
             own.onMissedRemovals();

@@ -69,6 +69,8 @@ final class StateListenerTask<T> extends ListenerTask<T> {
         recordReset(from, to, cause);
         if (cause == ResetCause.LATE_START) {
             reportMissedChanges(from, to, cause);
+        } else if (cause == ResetCause.OVERFLOW || !state.version().equals(from)) {
+            reportGap(from, to, cause, "It receives the current state. Use Delivery.LATEST if it needs no other");
         }
         deliver(Map.of(), () -> callbacks.onReset(from, to, state.read()));
     }
