@@ -55,8 +55,8 @@ class ViewMemoryTest {
     }
 
     @Test
-    @DisplayName("F34: the budget counts the heap of the states that wait for a listener, not their JSON")
-    void budgetCountsTheHeapOfWaitingStates() {
+    @DisplayName("F34: the decoded states that wait for a listener stay within the budget")
+    void waitingStatesStayWithinTheBudget() {
         long bytesPerState = 50_000; // An id takes a node of the set and an Integer.
         budget.setLimit(40 * bytesPerState);
         String state = "{\"ids\":" + IntStream.range(1_000, 2_000).boxed().toList() + "}";

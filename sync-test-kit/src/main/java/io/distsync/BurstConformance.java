@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -150,6 +151,55 @@ abstract class BurstConformance {
             assertThat(budget.used()).isZero();
         });
         assertThat(Nodes.listeners(node)).allMatch(listener -> listener.resets() == 0);
+    }
+
+    record Board(List<String> names, int counter) {}
+
+    @Test
+    @DisplayName("F34: blocked listeners receive each update of a state whose decoded versions exceed the budget")
+    void blockedListenersReceiveEachUpdateOfALargeState() {
+        int updates = 400;
+        SyncService node = nodes().open();
+        nodes().budgetOf(node).setLimit(3_000_000); // Each of three buffers would take 4 MB with decoded values.
+        Topic<Board> topic = Topic.of(nodes().newName(), Board.class).withRetention(Retention.changes(256));
+        List<String> names = IntStream.range(0, 200).mapToObj(i -> "n" + i).toList();
+        SyncMap<Board> map = node.map(topic);
+        map.put("", new Board(names, 0));
+        Gate gate = nodes().gate();
+        Queue<Board> ofState = new ConcurrentLinkedQueue<>();
+        Queue<Board> ofEntries = new ConcurrentLinkedQueue<>();
+        Queue<Board> ofKey = new ConcurrentLinkedQueue<>();
+        DistributedSync<Board> handle = node.sync(topic);
+        handle.onChange(state -> {
+            ofState.add(state.value());
+            gate.pass();
+        });
+        Map.of(Scope.entries(), ofEntries, Scope.keys(Set.of("")), ofKey)
+                .forEach((scope, values) -> map.follow(scope, Version.ABSENT, changes -> {
+                    changes.forEach(change -> values.add(change.versioned().value()));
+                    gate.pass();
+                }));
+        Semaphore arrivals = new Semaphore(0);
+        handle.onChange(state -> arrivals.release());
+        List<Queue<Board>> listeners = List.of(ofState, ofEntries, ofKey);
+        eventually().until(() -> listeners.stream().noneMatch(Queue::isEmpty));
+
+        for (int i = 1; i <= updates; i++) {
+            handle.update(board -> new Board(board.names(), board.counter() + 1));
+            if (i % 100 == 0) {
+                eventually().until(() -> arrivals.tryAcquire(100)); // keeps the feed within the log
+            }
+        }
+        gate.open();
+
+        List<Board> all = IntStream.rangeClosed(0, updates)
+                .mapToObj(i -> new Board(names, i))
+                .toList();
+        for (Queue<Board> values : listeners) {
+            eventually().until(() -> values.stream().anyMatch(board -> board.counter() == updates));
+            assertThat(values.size()).isEqualTo(all.size());
+            assertThat(List.copyOf(values)).isEqualTo(all);
+        }
     }
 
     private static MapListener<Counter> blocked(Gate gate, Queue<Version> versions) {

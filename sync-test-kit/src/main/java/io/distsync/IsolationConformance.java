@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.Scope;
 import io.distsync.codec.Codec;
+import io.distsync.internal.read.ViewReader;
 import io.distsync.internal.service.RawFormat;
 import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
@@ -17,10 +19,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -193,6 +198,112 @@ abstract class IsolationConformance {
         assertThat(nodes().log(topic))
                 .extracting(change -> Objects.requireNonNull(change.payload()).bytes())
                 .containsExactly(new byte[] {1}, new byte[] {2});
+    }
+
+    @Test
+    @DisplayName("S35: a listener that changes the list of a record changes no view and no value of another listener")
+    void listenersChangeOnlyTheirOwnLists() {
+        Topic<Cart> topic = Topic.of(nodes().newName(), Cart.class).withInitial(() -> cartOf("initial"));
+        SyncMap<Cart> map = nodes().open().map(topic);
+        map.put("key", cartOf("first"));
+        MapReplica<Cart> replica = join(map.replicaAsync());
+        DistributedSync<Cart> handle = map.sync("key");
+        Queue<List<String>> received = new ConcurrentLinkedQueue<>();
+        Consumer<Cart> emptying = cart -> {
+            List<String> items = new ArrayList<>(cart.items());
+            cart.items().clear();
+            received.add(items);
+        };
+        MapListener<Cart> lambda = changes ->
+                changes.forEach(change -> emptying.accept(change.versioned().value()));
+        MapListener<Cart> withSnapshots = new MapListener<>() {
+            @Override
+            public void onSnapshot(List<MapEntry<Cart>> entries, Version head) {
+                entries.forEach(entry -> emptying.accept(entry.versioned().value()));
+            }
+
+            @Override
+            public void onChanges(List<MapChange<Cart>> changes) throws Exception {
+                lambda.onChanges(changes);
+            }
+        };
+        FlowRecorder<Cart> subscriber = new FlowRecorder<>(Long.MAX_VALUE);
+        handle.publisher().subscribe(subscriber);
+        handle.onChange(state -> emptying.accept(state.value()));
+        handle.onChange(Delivery.LATEST, state -> emptying.accept(state.value()));
+        replica.onChange(lambda);
+        replica.onChange(withSnapshots);
+        replica.onChange(MapListener.withPrevious((change, previous) -> lambda.onChanges(List.of(change))));
+        map.follow(Scope.entries(), Version.ABSENT, withSnapshots);
+        Consumer<String> allShow = item -> {
+            eventually().until(() -> received.size() == 6 && subscriber.items.size() == 1);
+            subscriber.items.forEach(state -> emptying.accept(state.value()));
+            replica.get("key").ifPresent(entry -> assertThat(entry.value()).isEqualTo(cartOf(item)));
+            assertThat(handle.get()).isEqualTo(cartOf(item));
+            assertThat(received).containsOnly(List.of(item));
+            subscriber.items.clear();
+            received.clear();
+        };
+
+        allShow.accept("first");
+        map.put("key", cartOf("own"));
+        allShow.accept("own");
+        nodes().open().map(topic).put("key", cartOf("foreign"));
+        allShow.accept("foreign");
+        map.remove("key");
+        allShow.accept("initial");
+    }
+
+    @Test
+    @DisplayName("F58: a previous value shows no change that a listener or a reader of the replica has made in place")
+    void previousValuesShowNoChangesInPlace() {
+        SyncMap<Cart> map = nodes().open().map(Topic.of(nodes().newName(), Cart.class));
+        map.put("key", cartOf("a"));
+        MapReplica<Cart> replica = join(map.replicaAsync());
+        Queue<String> calls = new ConcurrentLinkedQueue<>();
+        replica.onChange(MapListener.withPrevious((change, previous) -> {
+            List<String> items = change.versioned().value().items();
+            String call = (previous == null ? "" : previous.items()) + ">" + items;
+            items.clear();
+            calls.add(call);
+        }));
+
+        for (String item : List.of("b", "c")) {
+            eventually().until(() -> calls.size() == (item.equals("b") ? 1 : 2));
+            Cart shared = replica.get("key").orElseThrow().value();
+            shared.items().add(item);
+            map.put("key", shared);
+        }
+
+        eventually().until(() -> calls.size() == 3);
+        assertThat(calls).containsExactly(">[a]", "[a]>[a, b]", "[a, b]>[a, b, c]");
+    }
+
+    @Test
+    @DisplayName("S35: a stream that changes the list of a changed record changes no replica and no publisher's value")
+    void streamsChangeNoReplica() {
+        SyncMap<Cart> map = nodes().open().map(Topic.of(nodes().newName(), Cart.class));
+        MapReplica<Cart> replica = join(map.replicaAsync());
+        ViewReader<Cart> browser = ViewReader.ofMap(map, "");
+        ViewReader<Cart> publisher = ViewReader.ofMap(map, "");
+        publisher.continueFromLog();
+        for (ViewReader<Cart> reader : List.of(browser, publisher)) {
+            eventually().until(() -> reader.restart() != null);
+            reader.skipContents();
+        }
+
+        map.put("key", cartOf("tea"));
+
+        for (ViewReader<Cart> reader : List.of(browser, publisher)) {
+            ViewReader.Batch<Cart> commit = Objects.requireNonNull(eventually().until(reader::poll, Objects::nonNull));
+            assertThat(commit.changes().next().versioned().value().items().remove("tea"))
+                    .isTrue();
+            assertThat(replica.get("key").orElseThrow().value()).isEqualTo(cartOf("tea"));
+        }
+    }
+
+    private static Cart cartOf(String item) {
+        return new Cart(new ArrayList<>(List.of(item)));
     }
 
     private <T> T stored(Topic<T> topic) {

@@ -65,9 +65,9 @@ final class IsolationTrial {
                 other) {
             DistributedSync<Object> view = map.sync(key);
             MapReplica<Object> replica = other.replica();
-            view.onChange(state -> spoilIfPrivate(state.value()));
+            view.onChange(state -> type.spoil(state.value()));
             replica.onChange(changes ->
-                    changes.forEach(change -> spoilIfPrivate(change.versioned().value())));
+                    changes.forEach(change -> type.spoil(change.versioned().value())));
             for (Step step : steps) {
                 perform(step);
                 spoilIfPrivate(view.get());

@@ -59,6 +59,13 @@ public final class SharedQueue<E> {
         return current == null ? 0 : current.appended - current.head;
     }
 
+    /** Returns the item at a distance from the last appended one, or {@code null} if it is dropped. Only the writer may call this method. */
+    public @Nullable E fromEnd(long distance) {
+        Ring current = ring;
+        Node<E> node = current == null ? null : current.get(current.appended - 1 - distance);
+        return node == null ? null : node.item;
+    }
+
     /** Appends an item, which readers see after the next {@link #publish()}. Without readers, the item is dropped. */
     public void append(E item, long bytes) {
         Ring current = ring;

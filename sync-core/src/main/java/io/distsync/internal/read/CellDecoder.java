@@ -28,8 +28,9 @@ record CellDecoder<T>(TopicFormat<T> format, Range range, Known<T> known) {
         return cell != null ? cell : Cell.of(format, entry.key(), entry.version(), entry.payload());
     }
 
+    /** Decodes changes from the log for one consumer. */
     Step.Commit<T> decode(List<Change> commit) {
-        return join(commit.stream().map(this::decode).toList());
+        return join(commit.stream().map(this::decode).toList()).packing(Cell::sharesContainers, commit, format);
     }
 
     /** Returns a step with this change alone, which is empty for a key outside the range. */

@@ -99,7 +99,7 @@ final class ChangeCalls<V> {
 
     private void remember(Delta<V> change) {
         if (demand.takesPrevious()) {
-            change.cell().preserve(task.cursor.view.format);
+            change.cell().preserve();
         }
         if (duty != null) {
             removals.remove(change.key());

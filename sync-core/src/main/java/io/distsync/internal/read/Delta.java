@@ -43,17 +43,23 @@ record Delta<T>(
         return new MapChange<>(key, cell.read(), previous, cause);
     }
 
+    MapChange<T> readIsolated() {
+        return new MapChange<>(key(), cell.readIsolated(), previous, cause);
+    }
+
     /** The previous version names the previous value, which is older than the store's if the versions in between are unknown. */
     void passTo(MapListener.WithPrevious<T> listener) throws Exception {
         if (replaced == null) {
-            listener.onChange(readAs(key()), null);
+            listener.onChange(readIsolated(), null);
         } else {
-            listener.onChange(new MapChange<>(key(), cell.read(), replaced.version(), cause), replaced.original());
+            listener.onChange(
+                    new MapChange<>(key(), cell.readIsolated(), replaced.version(), cause),
+                    replaced.readIsolated().value());
         }
     }
 
     /** Consumers share the deltas, so each receives a list that it may modify. */
     static <T> List<MapChange<T>> readAll(List<Delta<T>> changes) {
-        return DeferredList.of(changes, change -> change.readAs(change.key()), change -> change.cell.bytesOfCopy());
+        return DeferredList.of(changes, Delta::readIsolated, change -> change.cell.bytesOfCopy());
     }
 }

@@ -60,7 +60,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
 
     private void deliverState(Cell<T> state, Map<String, String> headers) {
         lastDelivered = state.version();
-        deliver(headers, () -> callbacks.onChange(state.read()));
+        deliver(headers, () -> callbacks.onChange(state.readIsolated()));
     }
 
     private void reset(Cell<T> state, Version to, ResetCause cause) {
@@ -72,7 +72,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
         } else if (cause == ResetCause.OVERFLOW || !state.version().equals(from)) {
             reportGap(from, to, cause, "It receives the current state. Use Delivery.LATEST if it needs no other");
         }
-        deliver(Map.of(), () -> callbacks.onReset(from, to, state.read()));
+        deliver(Map.of(), () -> callbacks.onReset(from, to, state.readIsolated()));
     }
 
     @Override

@@ -120,7 +120,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
     private void emit(Cell<T> state) {
         lastDelivered = state.version();
         demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
-        subscriber.onNext(state.read());
+        subscriber.onNext(state.readIsolated());
     }
 
     private void fail(Throwable reason) {

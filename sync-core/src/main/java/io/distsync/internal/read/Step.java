@@ -1,14 +1,18 @@
 package io.distsync.internal.read;
 
 import io.distsync.MapEntry;
+import io.distsync.backend.Change;
 import io.distsync.backend.FeedState;
+import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One event on the way of a consumer through its topic. */
@@ -39,6 +43,40 @@ sealed interface Step<T> {
 
         Commit<T> within(Range range) {
             return new Commit<>(range.of(changes), range.of(failures), headers, end, result);
+        }
+
+        /**
+         * Returns this commit with the selected cells {@linkplain Cell#packed packed}.
+         *
+         * @param sources the changes from which it was decoded
+         */
+        Commit<T> packing(Predicate<Cell<T>> selection, List<Change> sources, TopicFormat<T> format) {
+            List<Delta<T>> packed = null;
+            int source = 0;
+            for (int i = 0; i < changes.size(); i++) {
+                Delta<T> change = changes.get(i);
+                if (selection.test(change.cell())) {
+                    while (!sources.get(source).version().equals(change.version())) {
+                        source++;
+                    }
+                    Cell<T> cell =
+                            change.cell().packed(format, sources.get(source).payload());
+                    packed = packed == null ? new ArrayList<>(changes) : packed;
+                    packed.set(i, new Delta<>(cell, change.previous(), change.cause(), null));
+                }
+            }
+            return packed == null ? this : withChanges(packed);
+        }
+
+        /** Returns the cell that this commit has written with the version, if any. */
+        @Nullable
+        Cell<T> cellAt(Version version) {
+            for (int i = 0; i < changes.size(); i++) {
+                if (changes.get(i).version().equals(version)) {
+                    return changes.get(i).cell();
+                }
+            }
+            return null;
         }
 
         boolean isEmpty() {
@@ -89,6 +127,10 @@ sealed interface Step<T> {
 
         MapEntry<T> read() {
             return new MapEntry<>(cell.key(), cell.read(), leaseId);
+        }
+
+        MapEntry<T> readIsolated() {
+            return new MapEntry<>(cell.key(), cell.readIsolated(), leaseId);
         }
     }
 
