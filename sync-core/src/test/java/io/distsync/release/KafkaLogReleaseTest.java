@@ -9,6 +9,11 @@ class KafkaLogReleaseTest extends LogReleaseConformance {
         super(Mode.KAFKA);
     }
 
+    @Override
+    String prefix() {
+        return "shop:";
+    }
+
     /** A node that cannot read a record falls back to the Redis log. */
     @Override
     boolean hasUsedItsFeed(Node reader, String topic) {

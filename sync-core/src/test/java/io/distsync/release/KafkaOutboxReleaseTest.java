@@ -58,6 +58,10 @@ class KafkaOutboxReleaseTest {
         return TwoReleases.directionsOf(new Release("0.3.0"));
     }
 
+    static Stream<Arguments> previousDirections() {
+        return TwoReleases.directionsOf(Release.previous());
+    }
+
     static Stream<Arguments> laterDirections() {
         return TwoReleases.directionsSince("0.4.0");
     }
@@ -128,11 +132,12 @@ class KafkaOutboxReleaseTest {
     void laterReleasesShareTheOutbox(Release first, Release second) {
         unsentCommitsOfStoppedNodesReachKafka(first, second);
         runningNodesShareABacklog(first, second);
+        commitThatAKilledSenderHasKeptReachesKafka(first, second);
     }
 
     /** Since release 0.4.0, a sender that waits for Kafka keeps its commit by moving the score into the future. */
     @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("laterDirections")
+    @MethodSource("previousDirections")
     void commitThatAKilledSenderHasKeptReachesKafka(Release keeper, Release sender) {
         String topic = "kept:" + keeper + ":" + sender;
         try (RedisServer redis = RedisServer.start(Durability.NONE);

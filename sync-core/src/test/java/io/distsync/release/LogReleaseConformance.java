@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
+import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Store;
 import io.distsync.release.Contents.LoggedChange;
 import io.distsync.release.GroupCommands.Increment;
@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a published release and this build share a log with groups of commits and with a surplus. */
@@ -27,6 +29,7 @@ abstract class LogReleaseConformance extends TwoNodes {
 
     static final String GROUPED = "grouped:";
 
+    private static final String SURPLUS_INDEX = "keys:{#surplus}";
     private static final Duration EXPIRY_RETENTION = Duration.ofSeconds(30);
 
     /** More than a node has connections to PostgreSQL, where only waiting commits form groups. */
@@ -44,7 +47,7 @@ abstract class LogReleaseConformance extends TwoNodes {
 
     @Override
     List<Release> releases() {
-        return Release.since("0.4.0", Library.CORE);
+        return List.of(Release.previous());
     }
 
     /** Returns a number that rises whenever the node commits a group. */
@@ -55,6 +58,23 @@ abstract class LogReleaseConformance extends TwoNodes {
     /** Returns whether changes have reached the node on the usual path of the mode, if it has a second one. */
     boolean hasUsedItsFeed(Node reader, String topic) {
         return true;
+    }
+
+    /** Returns the prefix of the keys in Redis. */
+    String prefix() {
+        return "";
+    }
+
+    /** Returns the bytes that the index of the store counts for the surplus of a topic. */
+    long surplusBytes(String topic) {
+        Object score = ((Servers) servers).redis().call("ZSCORE", prefix() + SURPLUS_INDEX, " " + topic);
+        return score == null ? 0 : -Long.parseLong(score.toString());
+    }
+
+    /** Moves the times of a surplus into the past, so that the next sweep trims it. */
+    void outdateSurplus(String topic) {
+        ((Servers) servers).redis().call("HSET", prefix() + "kv:{" + topic + "}", "large", "1:1 ");
+        ((Servers) servers).redis().call("ZADD", prefix() + SURPLUS_INDEX, "XX", "1", topic);
     }
 
     @AfterEach
@@ -146,6 +166,41 @@ abstract class LogReleaseConformance extends TwoNodes {
             assertThat(kept).isGreaterThanOrEqualTo(1_000);
             assertThat(published.log(topic)).hasSize(kept + 500).isEqualTo(current.log(topic));
         });
+    }
+
+    Stream<Arguments> directionsWithAnIndex() {
+        return directions().filter(nodes -> release.isAtLeast("0.5.0"));
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("directionsWithAnIndex")
+    void otherNodeKeepsCountsAndSweepsASurplus(Node importer, Node other) {
+        within(EXPIRY_RETENTION, () -> {
+            String topic = UUID.randomUUID().toString();
+            importer.putLargeCommits(topic, 6);
+            long bytesOfTwoCommits = surplusBytes(topic);
+            assertThat(bytesOfTwoCommits).isPositive();
+
+            exceedRetention(other, topic);
+
+            assertThat(importer.log(topic).get(0).version().revision()).isOne();
+            assertThat(surplusBytes(topic)).isBetween(bytesOfTwoCommits * 5 / 4, bytesOfTwoCommits * 9 / 4);
+
+            sweepSurplusWithout(importer, topic);
+
+            assertThat(importer.log(topic).size()).isBetween(1_000, 1_500);
+        });
+    }
+
+    private void sweepSurplusWithout(Node paused, String topic) {
+        long pid = paused.pid();
+        processes.pause(pid);
+        try {
+            outdateSurplus(topic);
+            eventually("the other node sweeps the surplus").until(() -> surplusBytes(topic) == 0);
+        } finally {
+            processes.resume(pid);
+        }
     }
 
     /** Lets an entry expire while the other node cannot sweep, and returns the version of the expiry. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks layout 3, on a database that a published release has created and filled. It includes the suite of the log. */
+/** Checks the layouts since 3, on a database that a published release has created and filled. It includes the suite of the log. */
 class PostgresLayoutReleaseTest extends LogReleaseConformance {
 
     private static final int BATCH = 20;
@@ -29,7 +29,7 @@ class PostgresLayoutReleaseTest extends LogReleaseConformance {
 
     @Override
     void beforeThisBuildConnects() {
-        assertThat(number("SELECT layout FROM sync_store")).isGreaterThanOrEqualTo(3);
+        assertThat(number("SELECT layout FROM sync_store")).isEqualTo(ReleasedScriptsTest.layoutOf(release));
         for (Sample sample : Sample.values()) {
             stored.put(sample, published.write(release.name(), sample));
         }
@@ -39,6 +39,19 @@ class PostgresLayoutReleaseTest extends LogReleaseConformance {
     @Override
     long groupsOf(Node writer) {
         return number("SELECT count(*) - count(DISTINCT xmin::text) FROM sync_log WHERE topic LIKE '" + GROUPED + "%'");
+    }
+
+    @Override
+    long surplusBytes(String topic) {
+        return number("SELECT coalesce(sum(bytes), 0) FROM sync_surplus WHERE topic = '" + topic + "'");
+    }
+
+    @Override
+    void outdateSurplus(String topic) {
+        ((PostgresStore) servers).server().execute("postgres", """
+            UPDATE sync_log SET logged_at = 1 WHERE topic = '%1$s';
+            UPDATE sync_surplus SET kept_until = 1, due_at = 1 WHERE topic = '%1$s'
+            """.formatted(topic));
     }
 
     @ParameterizedTest

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the script of a released layout never changes. A database that has the layout would not run it again. */
 class ReleasedScriptsTest {
 
+    private static final List<String> FIRST_RELEASES_OF_LAYOUTS = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0");
+
     static List<Release> releases() {
         return Release.published(Library.JDBC);
     }
@@ -39,7 +41,8 @@ class ReleasedScriptsTest {
         }
     }
 
-    private static int layoutOf(Release release) {
-        return release.isAtLeast("0.4.0") ? 3 : release.isAtLeast("0.3.0") ? 2 : 1;
+    static int layoutOf(Release release) {
+        return (int)
+                FIRST_RELEASES_OF_LAYOUTS.stream().filter(release::isAtLeast).count();
     }
 }

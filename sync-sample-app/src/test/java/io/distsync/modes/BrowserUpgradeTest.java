@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,6 @@ import org.springframework.web.client.RestClient;
 @FullBuildTest
 class BrowserUpgradeTest {
 
-    private static final String PREVIOUS = "0.4.0";
     private static final String CURRENT = "current";
 
     /** Notes each gap, repetition and further reset. Nothing is written while the first contents arrive. */
@@ -87,15 +87,24 @@ class BrowserUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void openPagesMissNoCommitThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
+        run(mode, RollingUpgradeTest.PREVIOUS);
+    }
+
+    @Test
+    void pagesAlsoFollowTheReleaseThatAnnouncesNoKeepAlive() throws IOException {
+        run(Store.Mode.REDIS, "0.4.0");
+    }
+
+    private void run(Store.Mode mode, String published) throws IOException {
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         try (Browser browser = Browser.open();
                 Nginx proxy = Nginx.ofTheManual(directory, ports);
                 Store store = new Store(mode, directory)) {
             store.expect(List.of("a", "b", "c"));
             try {
-                Node a = start(store, "a", ports.get(0), PREVIOUS);
-                Node b = start(store, "b", ports.get(1), PREVIOUS);
-                Node c = start(store, "c", Ports.free(), PREVIOUS);
+                Node a = start(store, "a", ports.get(0), published);
+                Node b = start(store, "b", ports.get(1), published);
+                Node c = start(store, "c", Ports.free(), published);
                 started.forEach(this::join);
                 http.put().uri(a.url("/shelf")).retrieve().toBodilessEntity();
                 open(browser, proxy, "script", SCRIPT);
@@ -109,7 +118,7 @@ class BrowserUpgradeTest {
                     stop(c, browser);
                     restart(store, c, CURRENT);
                     movePages(a, b, browser);
-                    a = restart(store, a, PREVIOUS);
+                    a = restart(store, a, published);
                     movePages(b, a, browser);
                     writes.finish();
                 }
@@ -124,7 +133,7 @@ class BrowserUpgradeTest {
         Path root = Repository.root();
         Path starter =
                 root.resolve("sync-core/src/test/resources/releases/sync-spring-boot-starter-" + release + ".jar");
-        // The released starter lacks the script.
+        // Every node serves the script of this build. RollingDeploymentTest uses the released one.
         Path script = root.resolve("sync-spring-boot-starter/src/main/resources/META-INF/resources");
         List<String> words = new ArrayList<>(RollingUpgradeTest.QUICK_START);
         words.addAll(List.of(
@@ -151,8 +160,8 @@ class BrowserUpgradeTest {
     private void join(Node node) {
         node.jvm.awaitOutput(ShopApplication.STARTED);
         assertThat(http.get().uri(node.url("/libraries")).retrieve().body(String[].class))
-                .extracting(library -> library.contains("/resources/releases/") ? PREVIOUS : CURRENT)
-                .containsOnly(node.release);
+                .extracting(library -> library.contains("/resources/releases/"))
+                .containsOnly(!node.release.equals(CURRENT));
         synchronized (writers) {
             writers.add(node);
         }

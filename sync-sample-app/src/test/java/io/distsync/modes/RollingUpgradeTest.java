@@ -46,7 +46,7 @@ import org.springframework.core.io.ClassPathResource;
 @FullBuildTest
 class RollingUpgradeTest {
 
-    private static final String PREVIOUS = "0.4.0";
+    static final String PREVIOUS = "0.5.0";
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -69,7 +69,14 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "3"));
+        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
+    }
+
+    /** The nodes of this release create a PostgreSQL database with layout 3. */
+    @ParameterizedTest
+    @EnumSource(Store.Mode.class)
+    void clusterOfTheReleaseWithLayoutThreeKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
+        run(mode, "0.4.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "3"));
     }
 
     /** The nodes of this release create a PostgreSQL database with layout 2. */

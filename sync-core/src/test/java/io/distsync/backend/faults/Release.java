@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record Release(String name) {
 
     /** The names of the published releases, oldest first. */
-    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0", "0.4.0");
+    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0", "0.4.0", "0.5.0");
 
     private static final Release CURRENT = new Release("current");
 
@@ -65,6 +65,13 @@ public record Release(String name) {
     public static List<Release> since(String published, Library library) {
         return published(library).stream()
                 .filter(release -> release.isAtLeast(published))
+                .toList();
+    }
+
+    /** Returns the releases of {@link #since}, without the {@linkplain #previous() newest one}. */
+    public static List<Release> supersededSince(String published, Library library) {
+        return since(published, library).stream()
+                .filter(release -> !release.equals(previous()))
                 .toList();
     }
 

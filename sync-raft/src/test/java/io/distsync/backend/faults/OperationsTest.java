@@ -46,6 +46,7 @@ class OperationsTest {
             rollingUpdateFrom(new Release("7b9415ca")),
             rollingUpdateFrom(new Release("0.2.0")),
             rollingUpdateFrom(new Release("0.3.0")),
+            rollingUpdateFrom(new Release("0.4.0")),
             rollingUpdateFrom(Release.previous()),
             redis(
                     SERVER,
@@ -54,6 +55,10 @@ class OperationsTest {
             raft(
                     "upgrade",
                     cluster -> RaftProcedures.upgrade(cluster, Release.previous()),
+                    "Restarting or upgrading the members"),
+            raft(
+                    "upgrade from 0.4.0",
+                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.4.0")),
                     "Restarting or upgrading the members"),
             raft(
                     "upgrade from 0.3.0",

@@ -101,6 +101,10 @@ class FollowScriptTest {
     private FaultProxy relay;
     private String tab;
 
+    String scriptLocation() {
+        return "classpath:/META-INF/resources/";
+    }
+
     @BeforeAll
     void start() throws IOException {
         browser = Browser.open();
@@ -110,6 +114,7 @@ class FollowScriptTest {
                 "--spring.main.banner-mode=off",
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
+                "--spring.web.resources.static-locations=" + scriptLocation(),
                 "--sync.streams.keep-alive=500ms");
         notes = node.getBean(SyncService.class).map(TOPIC);
     }

@@ -9,7 +9,6 @@ import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,14 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades two nodes from 0.4.0 under load, while pages follow them through a default nginx and through that of the manual. */
+/**
+ * Upgrades two nodes of the previous release under load, while pages follow them through a default nginx and through that of the manual.
+ * The pages keep the script of that release.
+ */
 @ServerTest
 class RollingDeploymentTest {
+
+    private static final String PREVIOUS = "0.5.0";
 
     /** Follows the map also while the tab is hidden. */
     private static final String RECORDER = """
@@ -93,24 +97,19 @@ class RollingDeploymentTest {
         }
     }
 
-    /** The released starter lacks the script, so the node serves it from the sources. */
+    static Path releasedJar(String module) {
+        return Repository.root().resolve("sync-core/src/test/resources/releases/" + module + "-" + PREVIOUS + ".jar");
+    }
+
     private static Process startReleased(PresenceCluster cluster, int port, Path directory) throws IOException {
-        Path root = Repository.root();
         List<String> classPath = new ArrayList<>(List.of(PresenceCluster.CLASS_PATH.split(File.pathSeparator, -1)));
         for (String module : List.of("sync-core", "sync-raft", "sync-jdbc", "sync-spring-boot-starter")) {
             assertThat(classPath.removeIf(entry -> entry.contains(module)))
                     .as(module)
                     .isTrue();
-            classPath.add(root.resolve("sync-core/src/test/resources/releases/" + module + "-0.4.0.jar")
-                    .toString());
+            classPath.add(releasedJar(module).toString());
         }
-        URI script = root.resolve("sync-spring-boot-starter/src/main/resources/META-INF/resources")
-                .toUri();
         return cluster.startProcess(
-                String.join(File.pathSeparator, classPath),
-                port,
-                directory,
-                PresenceCluster.SHARED_SESSIONS,
-                "--spring.web.resources.static-locations=" + script);
+                String.join(File.pathSeparator, classPath), port, directory, PresenceCluster.SHARED_SESSIONS);
     }
 }

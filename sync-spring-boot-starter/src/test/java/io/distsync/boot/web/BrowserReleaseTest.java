@@ -8,7 +8,6 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.web.BrowserApplication.Source;
 import io.distsync.testsupport.random.RandomTrials;
@@ -77,8 +76,8 @@ class BrowserReleaseTest {
     private BrowserNode published;
     private BrowserNode current;
 
-    static List<Release> releases() {
-        return Release.since("0.4.0", Library.STARTER);
+    List<Release> releases() {
+        return List.of(Release.previous());
     }
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
