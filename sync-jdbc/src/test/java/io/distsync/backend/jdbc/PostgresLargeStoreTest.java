@@ -2,11 +2,14 @@ package io.distsync.backend.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,19 +24,16 @@ class PostgresLargeStoreTest {
     @Timeout(3_600)
     void aSmallHeapServesALargeStore() throws IOException, InterruptedException {
         try (PostgresServer server = PostgresServer.start()) {
-            Process node = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx256m",
-                            "-XX:+UseSerialGC",
-                            "-XX:+ExitOnOutOfMemoryError",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            LargeStoreNode.class.getName(),
-                            Integer.toString(server.port()),
-                            System.getProperty("sync.test.large.percent", "5"))
-                    .redirectErrorStream(true)
-                    .start();
+            List<String> command = new ArrayList<>();
+            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.addAll(ChildJvm.withCollector("Serial", "-Xmx256m", "-XX:+ExitOnOutOfMemoryError"));
+            command.addAll(List.of(
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    LargeStoreNode.class.getName(),
+                    Integer.toString(server.port()),
+                    System.getProperty("sync.test.large.percent", "5")));
+            Process node = new ProcessBuilder(command).redirectErrorStream(true).start();
             try (BufferedReader output = node.inputReader()) {
                 output.lines().forEach(System.out::println);
                 assertThat(node.waitFor()).as("the exit code of the node").isZero();

@@ -46,7 +46,7 @@ public final class KafkaProcess implements KafkaBroker {
 
     /** The JVM options of Kafka's start script. */
     private static final List<String> AS_DISTRIBUTED =
-            List.of("-Xms1g", "-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
+            ChildJvm.withCollector("G1", "-Xms1g", "-Xmx1g", "-server", "-XX:MaxGCPauseMillis=20");
 
     private final BrokerFolder folder;
     private final List<String> options;
