@@ -31,13 +31,20 @@ jobs:
       LANG: C.UTF-8
       FULL: ${{ github.event_name == 'schedule' || inputs.full }}
     steps:
-      - name: Install the JDK and Maven
+      - name: Install Maven
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates curl git jq maven openjdk-17-jdk-headless procps
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git jq maven procps
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # The last version becomes the default. Only the tests of virtual threads use the other one.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            21
+            17
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
@@ -46,7 +53,7 @@ jobs:
       - name: Build the site, and run the linters and the tests
         if: env.FULL != 'true'
         timeout-minutes: 90
-        run: .ci/run
+        run: JDK21_HOME="$JAVA_HOME_21_X64" .ci/run
       - name: Run mvn verify -Pfull
         if: env.FULL == 'true'
         run: .ci/run full
@@ -54,6 +61,54 @@ jobs:
         if: failure()
         with:
           name: test-reports
+          path: "*/target/*-reports"
+
+  # Builds as a contributor does: without root, and without installing a server.
+  verify:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, java: 21 }
+          - { os: ubuntu-24.04, java: 25 }
+          - { os: ubuntu-24.04, java: 17, options: -Pspring-boot-4.2 }
+          - { os: macos-15, java: 17 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: mvn -B -ntp verify ${{ matrix.options }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: verify-reports-${{ strategy.job-index }}
+          path: "*/target/*-reports"
+
+  containers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Run the examples for Docker Compose and Testcontainers
+        run: .ci/containers
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: container-reports
           path: "*/target/*-reports"
 
   simulation:

@@ -16,6 +16,7 @@ import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.Machine;
 import io.distsync.testsupport.tier.ServerTest;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -30,16 +31,19 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
 /**
- * Runs two nodes of the sample with the example of docs/start/sample.md. Mocks replace the containers and lead to real
+ * Runs the sample with the example of docs/start/sample.md. In most tests, mocks replace the containers and lead to real
  * servers. All connection properties name a closed port, so a connection works only if it uses the connection details.
  */
 @ServerTest
@@ -97,6 +101,31 @@ class ServiceConnectionsTest {
                                 .containsEntry("feed", "notifications")));
     }
 
+    /** {@code .ci/containers} fails if this test is skipped. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis", "kafka", "jdbc"})
+    @FullBuildTest
+    void exampleWorksWithRealContainers(String mode) {
+        assumeDocker();
+        try (ConfigurableApplicationContext node = start(mode, "only", new BeanPostProcessor() {})) {
+            Api api = apiOf(node);
+            api.post("/api/state/increment");
+            eventually().until(() -> api.get("/api/state").counter() == 1);
+            awaitField(api, "/actuator/health", "/status", "UP");
+            if (mode.equals("kafka")) {
+                awaitConsumedRecord(api);
+            }
+        }
+    }
+
+    private static void assumeDocker() {
+        try {
+            DockerClientFactory.instance().client();
+        } catch (RuntimeException e) {
+            throw Machine.lacks("Docker is unavailable: " + e.getMessage());
+        }
+    }
+
     private void runTwoNodes(String mode, Consumer<ConfigurableApplicationContext> checkOfMode) {
         try (ConfigurableApplicationContext first = start(mode, "first")) {
             Api writer = apiOf(first);
@@ -152,11 +181,13 @@ class ServiceConnectionsTest {
     }
 
     private ConfigurableApplicationContext start(String mode, String node) {
+        return start(mode, node, new ContainerReplacer(Map.of("redis", redis, "kafka", kafka, "postgres", postgres)));
+    }
+
+    private ConfigurableApplicationContext start(String mode, String node, BeanPostProcessor containers) {
         return new SpringApplicationBuilder(SampleApplication.class, TestcontainersConfiguration.class)
                 .initializers((GenericApplicationContext context) -> {
-                    context.getBeanFactory()
-                            .addBeanPostProcessor(new ContainerReplacer(
-                                    Map.of("redis", redis, "kafka", kafka, "postgres", postgres)));
+                    context.getBeanFactory().addBeanPostProcessor(containers);
                     context.registerBean(
                             BannerAtStartup.class,
                             () -> new BannerAtStartup(context.getEnvironment().getProperty("banner.text", "")));
