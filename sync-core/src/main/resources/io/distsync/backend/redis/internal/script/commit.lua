@@ -6,6 +6,7 @@
 --            number of mutations; for each: kind (p put, s sequential, a add) with lease rule (k keep, n none, s set),
 --              key, value, and for rule s the time to live in ms and the lease id; a delete is only d and the key
 --            a selection
+--            the bytes that the surplus of the slot may have
 -- Reply      C(ommitted), head, previous head, marks (for each mutation 1 if it had an effect, else 0), the previous
 --              version of each changed entry in the order of first change, the sum of each addition, page
 --            X (conflict), head, {index from 0, version or fence, payload, lease} for each failed check, page
@@ -19,7 +20,7 @@ local sub = string.sub
 
 local request, digest = ARGV[2], ARGV[3]
 local knownEpoch = tonumber(ARGV[4])
-S.known = knownEpoch
+S.known, S.share = knownEpoch, ARGV[#ARGV]
 S.payloads = ARGV[8] == '1'
 local retained, age = tonumber(ARGV[6]), tonumber(ARGV[7])
 

@@ -39,7 +39,7 @@ class ScriptArgumentsTest {
             Selection selection = selection(random);
             Commit commit = commit(checks, mutations, selection, headers(random));
 
-            List<byte[]> arguments = Arrays.asList(ScriptArguments.commit(commit));
+            List<byte[]> arguments = Arrays.asList(ScriptArguments.commit(commit, 0));
 
             assertThat(arguments.get(HEADERS))
                     .isEqualTo(commit.headers().isEmpty() ? new byte[0] : HeaderEncoding.bytes(commit.headers()));
@@ -55,7 +55,7 @@ class ScriptArgumentsTest {
                 assertThat(reader.mutation()).isEqualTo(described(mutation));
             }
             List<String> read = texts(ScriptArguments.read("t", selection, 0, 0));
-            assertThat(reader.rest()).isEqualTo(read.subList(1, read.size() - 2));
+            assertThat(reader.rest()).isEqualTo(read.subList(1, read.size() - 1));
         });
     }
 
@@ -64,8 +64,8 @@ class ScriptArgumentsTest {
         RandomTrials.run(1_000, random -> {
             List<Mutation> some = random.list(0, 3, () -> mutation(random));
             List<Mutation> others = random.oneOf(() -> some, () -> random.list(0, 3, () -> mutation(random)));
-            byte[] one = ScriptArguments.commit(commit(List.of(), some, Selection.none(), Map.of()))[DIGEST];
-            byte[] other = ScriptArguments.commit(commit(List.of(), others, Selection.none(), Map.of()))[DIGEST];
+            byte[] one = ScriptArguments.commit(commit(List.of(), some, Selection.none(), Map.of()), 0)[DIGEST];
+            byte[] other = ScriptArguments.commit(commit(List.of(), others, Selection.none(), Map.of()), 0)[DIGEST];
 
             boolean alike = some.stream()
                     .map(ScriptArgumentsTest::described)
