@@ -88,9 +88,15 @@ public class RedisFixture implements BackendFixture {
                 backendFactory.apply(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
                         .heartbeat(HEARTBEAT)
                         .sweep(SWEEP)
-                        .rewriteScripts(script -> onTestClock(generalOnly ? alwaysFallingBack(script) : script)));
+                        .rewriteScripts(script ->
+                                withoutBursts(onTestClock(generalOnly ? alwaysFallingBack(script) : script))));
         proxies.put(backend, proxy);
         return backend;
+    }
+
+    /** While the test clock stands still, all commits would count as one burst, and a followed log would never be trimmed. */
+    private static String withoutBursts(String script) {
+        return script.replace("< AWAITED_MILLIS", "< 0");
     }
 
     /** Makes {@code due.lua} list no topics. A long interval is not enough, because the first sweep starts at random. */
