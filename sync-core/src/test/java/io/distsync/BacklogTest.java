@@ -8,7 +8,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.read.ViewReader;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
@@ -146,7 +146,7 @@ class BacklogTest {
 
     private SyncService open(boolean isRemote, int budget) {
         SyncBackend backend = isRemote ? new RemoteBackend(store) : store;
-        MemoryBudget.of(backend).setLimit(budget);
+        NodeState.of(backend).memoryBudget().setLimit(budget);
         node = SyncService.using(backend);
         return node;
     }

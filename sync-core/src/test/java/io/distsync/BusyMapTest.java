@@ -23,9 +23,9 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.LoadProgress;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -131,7 +131,7 @@ class BusyMapTest {
     @Test
     @DisplayName("F33: a load ends after one pass, although its changes exceed both the budget and the log")
     void loadEndsAlthoughItsChangesExceedTheBudgetAndTheLog() {
-        MemoryBudget.of(backend).setLimit(200_000);
+        NodeState.of(backend).memoryBudget().setLimit(200_000);
         busy = true;
         backend.holdsStart = true;
         Copy copy = new Copy();
@@ -154,7 +154,7 @@ class BusyMapTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            MemoryBudget.of(backend).setLimit(1_000);
+            NodeState.of(backend).memoryBudget().setLimit(1_000);
             Copy copy = new Copy();
             AtomicReference<Gate> gate = new AtomicReference<>();
             map.follow(Scope.entries(), Version.ABSENT, changes -> {
@@ -188,7 +188,7 @@ class BusyMapTest {
     @Test
     @DisplayName("F33: the load of a listener of snapshots ends after one pass too")
     void loadOfAListenerOfSnapshotsEnds() {
-        MemoryBudget.of(backend).setLimit(200_000);
+        NodeState.of(backend).memoryBudget().setLimit(200_000);
         busy = true;
         MapRecorder<String> listener = new MapRecorder<>();
 
@@ -202,7 +202,7 @@ class BusyMapTest {
     @Test
     @DisplayName("F34: a listener keeps its first entries if the buffer drops them, and continues from the log")
     void listenerKeepsItsFirstEntries() {
-        MemoryBudget.of(backend).setLimit(1_000);
+        NodeState.of(backend).memoryBudget().setLimit(1_000);
         backend.readable = new CompletableFuture<>();
         Gate gate = new Gate();
         Copy onReplica = new Copy();
@@ -276,7 +276,7 @@ class BusyMapTest {
     @Test
     @DisplayName("F36: the limit applies to the views of a node together, and a closed view leaves room")
     void limitAppliesToAllViewsTogether() {
-        MemoryBudget.of(backend).setViewLimit(1_600_000);
+        NodeState.of(backend).memoryBudget().setViewLimit(1_600_000);
         SyncMap<String> second = node.map(TOPIC.withName("second"));
         SyncMap<String> small = node.map(TOPIC.withName("small"));
         IntStream.range(0, ENTRIES).forEach(i -> second.put("key" + i, "first"));
@@ -337,7 +337,7 @@ class BusyMapTest {
 
         IntStream.range(0, 100).forEach(i -> writer.put("large", "x".repeat(10_000)));
 
-        assertThat(MemoryBudget.of(store).used()).isBetween(800_000L, 1_200_000L);
+        assertThat(NodeState.of(store).memoryBudget().used()).isBetween(800_000L, 1_200_000L);
         gate.open();
     }
 

@@ -9,6 +9,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.context.MethodListener;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
@@ -35,7 +36,7 @@ class ViewMemoryTest {
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final RemoteBackend backend = new RemoteBackend(store);
     private final SyncService node = SyncService.builder(backend).build();
-    private final MemoryBudget budget = MemoryBudget.of(backend);
+    private final MemoryBudget budget = NodeState.of(backend).memoryBudget();
     private final Gate gate = new Gate();
 
     /** A value whose instances the test can find. */

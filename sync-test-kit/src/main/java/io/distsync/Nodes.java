@@ -22,6 +22,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.Turns;
 import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.testsupport.prerequisite.Prerequisite;
 import io.distsync.testsupport.prerequisite.Prerequisites;
 import io.distsync.version.Limits;
@@ -211,7 +212,7 @@ public final class Nodes implements AutoCloseable {
 
     /** Returns the memory budget of a node, whose limits a test may lower. */
     MemoryBudget budgetOf(SyncService node) {
-        return MemoryBudget.of(node.backend().unwrap());
+        return NodeState.of(node.backend()).memoryBudget();
     }
 
     /** Stores arbitrary bytes under a key and returns the new version. */

@@ -3,8 +3,8 @@ package io.distsync.simulation;
 import io.distsync.ScheduledService;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.deployment.NodeState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +33,7 @@ public final class SimulatedNode {
         this.application = application;
         process = new SimulatedProcess(world.time, world.random);
         link = new SimulatedLink(world, this, process);
-        MemoryBudget.of(link).setLimit(world.sizes.budgetBytes());
+        NodeState.of(link).memoryBudget().setLimit(world.sizes.budgetBytes());
         Retention retention = Retention.changes(world.sizes.retention());
         service = ScheduledService.create(
                 link,

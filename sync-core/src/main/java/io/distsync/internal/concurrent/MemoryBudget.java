@@ -1,10 +1,7 @@
 package io.distsync.internal.concurrent;
 
-import java.util.Collections;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +14,6 @@ public final class MemoryBudget {
 
     private static final long MIN_BYTES = 32L << 20;
     private static final long MAX_BYTES = 256L << 20;
-    private static final Map<Object, MemoryBudget> BY_STORE = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** A buffer whose readers can get its items elsewhere. */
     interface Backlog {
@@ -38,16 +34,6 @@ public final class MemoryBudget {
 
     /** Creates a budget of an eighth of the heap, at least 32 MiB and at most 256 MiB. */
     public MemoryBudget() {}
-
-    /** Returns the budget that a backend shares with its services. The argument is the result of {@code SyncBackend.unwrap()}. */
-    public static MemoryBudget of(Object store) {
-        return BY_STORE.computeIfAbsent(store, absent -> new MemoryBudget());
-    }
-
-    /** Gives a backend the budget of the backend to which it delegates its subscriptions. */
-    public static void share(Object store, Object delegate) {
-        BY_STORE.put(store, of(delegate));
-    }
 
     public long limit() {
         return limit;

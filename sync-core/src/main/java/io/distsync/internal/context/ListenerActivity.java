@@ -2,14 +2,14 @@ package io.distsync.internal.context;
 
 import io.distsync.TopicOwner;
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.deployment.NodeState;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/** The application's listeners and views on each backend, for the starter to see whether they exist and work. It keeps none of them reachable. Thread-safe. */
+/** The application's listeners and views on one node, for the starter to see whether they exist and work. It keeps none of them reachable. Thread-safe. */
 public final class ListenerActivity {
 
     /** One listener. Any thread may call its methods. */
@@ -28,42 +28,46 @@ public final class ListenerActivity {
     /** A listener whose call does not return. */
     public record Blocked(String topic, String listener, long lag) {}
 
-    private static final Map<SyncBackend, Set<Listener>> LISTENERS = new WeakHashMap<>();
-    private static final Map<SyncBackend, Set<FirstLoad>> LOADS = new WeakHashMap<>();
+    private final Set<Listener> listeners = weakSet();
+    private final Set<FirstLoad> loads = weakSet();
 
     private ListenerActivity() {}
 
     /** Adds a listener, unless its topic belongs to a recipe. */
     public static void add(TopicFormat<?> format, ServiceContext context, Listener listener) {
-        add(LISTENERS, format, context, listener);
+        if (belongsToApplication(format)) {
+            of(context.backend()).listeners.add(listener);
+        }
     }
 
     /** Adds the load of a view, unless its topic belongs to a recipe. */
     public static void addLoad(TopicFormat<?> format, ServiceContext context, FirstLoad load) {
-        if (!load.isDone()) {
-            add(LOADS, format, context, load);
-        }
-    }
-
-    private static <E> void add(
-            Map<SyncBackend, Set<E>> all, TopicFormat<?> format, ServiceContext context, E element) {
-        if (TopicOwner.of(format.topic().name()).isEmpty()) {
-            synchronized (ListenerActivity.class) {
-                all.computeIfAbsent(context.backend(), first -> Collections.newSetFromMap(new WeakHashMap<>()))
-                        .add(element);
-            }
+        if (!load.isDone() && belongsToApplication(format)) {
+            of(context.backend()).loads.add(load);
         }
     }
 
     /** Returns the unfinished loads of the views on a backend. */
-    public static synchronized List<FirstLoad> loadsOn(SyncBackend backend) {
-        return LOADS.getOrDefault(backend, Set.of()).stream()
+    public static List<FirstLoad> loadsOn(SyncBackend backend) {
+        return List.copyOf(of(backend).loads).stream()
                 .filter(load -> !load.isDone())
                 .toList();
     }
 
     /** Returns the listeners on a backend, which may include closed ones. */
-    public static synchronized List<Listener> on(SyncBackend backend) {
-        return List.copyOf(LISTENERS.getOrDefault(backend, Set.of()));
+    public static List<Listener> on(SyncBackend backend) {
+        return List.copyOf(of(backend).listeners);
+    }
+
+    private static ListenerActivity of(SyncBackend backend) {
+        return NodeState.of(backend).part(ListenerActivity.class, ListenerActivity::new);
+    }
+
+    private static boolean belongsToApplication(TopicFormat<?> format) {
+        return TopicOwner.of(format.topic().name()).isEmpty();
+    }
+
+    private static <E> Set<E> weakSet() {
+        return Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     }
 }

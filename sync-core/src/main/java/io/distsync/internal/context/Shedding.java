@@ -1,14 +1,12 @@
 package io.distsync.internal.context;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
-import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +24,6 @@ public final class Shedding {
     /** Overloads that follow each other within this time share one warning. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final Map<SyncBackend, Shedding> BY_BACKEND = Collections.synchronizedMap(new WeakHashMap<>());
-
     private record Overload(Instant since, long lastCallAt) {}
 
     private final AtomicLong calls = new AtomicLong();
@@ -35,9 +31,9 @@ public final class Shedding {
 
     private Shedding() {}
 
-    /** Returns the record that the services of a backend share. */
+    /** Returns the record of the backend's node. */
     public static Shedding on(SyncBackend backend) {
-        return BY_BACKEND.computeIfAbsent(backend, absent -> new Shedding());
+        return NodeState.of(backend).part(Shedding.class, Shedding::new);
     }
 
     /** Counts a call to the topic. */

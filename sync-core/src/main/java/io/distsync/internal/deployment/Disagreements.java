@@ -3,11 +3,9 @@ package io.distsync.internal.deployment;
 import io.distsync.backend.SyncBackend;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +21,6 @@ public final class Disagreements {
     static final int MAX_PER_KIND = 20;
 
     private static final Logger log = LoggerFactory.getLogger(Disagreements.class);
-
-    /** The key is the backend, because a backend and a restore report before a service exists. */
-    private static final Map<SyncBackend, Disagreements> BY_BACKEND = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The subject of a declaration. */
     public enum Kind {
@@ -45,11 +40,9 @@ public final class Disagreements {
 
     private Disagreements() {}
 
-    /** Returns the disagreements of the node that uses this backend, or a wrapper of it. A mocked service has no backend. */
+    /** Returns the disagreements of the node that uses this backend, or a wrapper of it. */
     public static Disagreements of(@Nullable SyncBackend backend) {
-        return backend == null
-                ? new Disagreements()
-                : BY_BACKEND.computeIfAbsent(backend.unwrap(), same -> new Disagreements());
+        return NodeState.of(backend).part(Disagreements.class, Disagreements::new);
     }
 
     /**

@@ -14,7 +14,7 @@ import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.TimeSource;
 import io.distsync.time.VirtualTime;
@@ -104,7 +104,7 @@ class FirstLoadTest {
         TimeSource racing = new TimeSource() {
             @Override
             public long nanos() {
-                MemoryBudget.of(backend.unwrap()).countDelayedRead();
+                NodeState.of(backend).memoryBudget().countDelayedRead();
                 return Duration.ofHours(hours.get()).toNanos();
             }
 

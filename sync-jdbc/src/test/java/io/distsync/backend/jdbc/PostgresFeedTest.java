@@ -22,7 +22,7 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Protocol;
@@ -189,14 +189,14 @@ class PostgresFeedTest {
             Recorder recorder = new Recorder() {
                 @Override
                 public void onSnapshot(Page page) {
-                    charged.add(MemoryBudget.of(reader).used());
+                    charged.add(NodeState.of(reader).memoryBudget().used());
                     super.onSnapshot(page);
                 }
             }.follow(reader, TOPIC);
 
             assertThat(recorder.pageSizes).containsExactly(5, 5, 2);
             assertThat(charged.element()).isGreaterThanOrEqualTo(5L * valueBytes);
-            eventually().until(() -> MemoryBudget.of(reader).used() == 0);
+            eventually().until(() -> NodeState.of(reader).memoryBudget().used() == 0);
         }
     }
 

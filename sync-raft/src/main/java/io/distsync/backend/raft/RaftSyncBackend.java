@@ -17,8 +17,8 @@ import io.distsync.backup.BackupOrigin;
 import io.distsync.backup.BackupSummary;
 import io.distsync.backup.SyncBackups;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.concurrent.MemoryBudget;
 import io.distsync.internal.concurrent.ShutdownDeadline;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
@@ -66,7 +66,7 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
         super(client);
         this.node = node;
         this.client = client;
-        MemoryBudget.share(this, client);
+        NodeState.share(this, client);
     }
 
     /** Returns a builder for a member that keeps its data in the directory. The member creates a missing directory. */

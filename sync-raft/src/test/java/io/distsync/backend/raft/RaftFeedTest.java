@@ -10,7 +10,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Limits;
@@ -108,7 +108,8 @@ class RaftFeedTest {
         try (TestCluster cluster = new TestCluster()) {
             RaftSyncBackend member = cluster.start("a");
 
-            assertThat(MemoryBudget.of(member.client())).isSameAs(MemoryBudget.of(member.unwrap()));
+            assertThat(NodeState.of(member.client()).memoryBudget())
+                    .isSameAs(NodeState.of(member).memoryBudget());
         }
     }
 }

@@ -16,7 +16,7 @@ import io.distsync.boot.web.Receiver.Form;
 import io.distsync.boot.web.Receiver.Range;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +147,7 @@ class ConsumerContractTest {
     @Test
     @DisplayName("F57: a consumer behind the buffer continues from the log, and a browser receives new contents")
     void slowConsumerContinuesFromTheLog() throws InterruptedException {
-        MemoryBudget.of(backend).setLimit(10_000);
+        NodeState.of(backend).memoryBudget().setLimit(10_000);
 
         fallBehindUntil(COMMITS_WITHIN_LOG);
 
@@ -165,7 +165,7 @@ class ConsumerContractTest {
     @Test
     @DisplayName("F57: a consumer behind the log receives one reset, and a publisher fails")
     void consumerBehindTheLogIsReset() throws InterruptedException {
-        MemoryBudget.of(backend).setLimit(10_000);
+        NodeState.of(backend).memoryBudget().setLimit(10_000);
 
         fallBehindUntil(COMMITS_BEYOND_LOG);
 

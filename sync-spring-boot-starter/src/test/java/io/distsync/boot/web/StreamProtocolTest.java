@@ -17,7 +17,7 @@ import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -438,7 +438,7 @@ class StreamProtocolTest {
 
     @Test
     void refusedMapFailsTheStream() {
-        MemoryBudget.of(store).setViewLimit(20_000);
+        NodeState.of(store).memoryBudget().setViewLimit(20_000);
         Wire wire = connect(SyncStream.of(otherMap));
         fill(250);
         wire.drain();

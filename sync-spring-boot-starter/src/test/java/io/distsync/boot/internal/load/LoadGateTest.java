@@ -23,7 +23,7 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.HoldingBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import io.distsync.internal.concurrent.MemoryBudget;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
@@ -324,7 +324,7 @@ class LoadGateTest {
     @ValueSource(classes = {DenyList.class, ReplicaOfMap.class})
     @DisplayName("F37: a view that is refused as too large keeps the application unready beyond the stall timeout")
     void refusedView(Class<?> user, CapturedOutput output) {
-        MemoryBudget.of(backend.unwrap()).setViewLimit(1_000);
+        NodeState.of(backend).memoryBudget().setViewLimit(1_000);
         var context = start(user, "sync.lifecycle.load-stall-timeout=100ms");
 
         eventually().untilAsserted(() -> assertThat(output).contains("(refused as too large)"));
@@ -336,7 +336,7 @@ class LoadGateTest {
     @Test
     @DisplayName("F37: the refusal of a view that a bean has opened through the service is only logged")
     void refusedViewOfABean(CapturedOutput output) {
-        MemoryBudget.of(backend.unwrap()).setViewLimit(1_000);
+        NodeState.of(backend).memoryBudget().setViewLimit(1_000);
 
         assertThat(readiness(start(OwnReplica.class))).isEqualTo(ACCEPTING_TRAFFIC);
         assertThat(output).contains("too large for a local view");
