@@ -12,6 +12,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.lock.SyncLocks;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,25 @@ class PinnedVirtualThreadsTest {
     }
 
     @Test
+    void functionOfALoneCallerStaysOnItsThreadAfterAConflict() {
+        try (SyncService rival = SyncService.using(store)) {
+            service.send(TOPIC, 1L);
+            rival.send(TOPIC, 2L);
+        }
+        ThreadLocal<Long> step = ThreadLocal.withInitial(() -> 0L);
+        holdReplies();
+        startUntilItWaits(() -> {
+            step.set(10L);
+            return service.optimisticUpdate(TOPIC, count -> count + step.get()).value();
+        });
+        eventually("the commit is sent").until(() -> mayReply.getNumberOfDependents() > 0);
+
+        mayReply.complete(true);
+
+        assertThat(calls.get(0)).succeedsWithin(BOUND).isEqualTo(12L);
+    }
+
+    @Test
     void lockIsGrantedInsideAMonitorBehindAParkedRelease() {
         try (SyncLocks locks = SyncLocks.using(service)) {
             startUntilItWaits(() -> locks.withLock("job", BOUND, grant -> holdReplies()));
@@ -104,6 +124,24 @@ class PinnedVirtualThreadsTest {
             occupyAllCarriersAndReply(
                     () -> Monitor.SYNCHRONIZED_METHOD.around(() -> locks.withLock("job", BOUND, grant -> true)));
         }
+    }
+
+    @Test
+    @EnabledForJreRange(max = JRE.JAVA_23)
+    void combinerKeepsTheLastCarrierInsteadOfPausingForMoreCallers() {
+        holdReplies();
+        Supplier<?> pinnedWait = () -> Monitor.SYNCHRONIZED_METHOD.around(mayReply::join);
+        for (int i = 1; i < CARRIERS; i++) {
+            startUntilItWaits(pinnedWait);
+        }
+
+        startUntilItWaits(() -> {
+            startVirtualThread(pinnedWait::get);
+            Batches.gather(100, new CombiningLock<>());
+            return mayReply.complete(true);
+        });
+
+        assertThat(mayReply).succeedsWithin(BOUND);
     }
 
     private boolean holdReplies() {
