@@ -16,6 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives a node slow replies that do not stem from its load, in virtual time. {@link WindowReferenceTest} generates more of them. */
 class HealthyLoadTest {
@@ -71,6 +72,21 @@ class HealthyLoadTest {
 
         assertThat(traffic.failures()).isEmpty();
         assertThat(grant.join().orElseThrow().isValid()).isTrue();
+    }
+
+    @ParameterizedTest(name = "within {0} s")
+    @ValueSource(ints = {1, 2, 4, 10, 30})
+    @DisplayName("S42: a round trip that rises gradually fails no call")
+    void gradualRiseIsNoOverload(int seconds) {
+        Traffic traffic = new Traffic(world, node.service, 200, 10_000);
+        for (int millis = 0; millis <= 400; millis += 4) {
+            int distance = millis;
+            world.after(seconds * 1_000L * distance / 400, () -> node.link.setDistance(distance));
+        }
+
+        traffic.flow(60, seconds * 1_000L + 15_000);
+
+        assertThat(traffic.failures()).isEmpty();
     }
 
     @Test

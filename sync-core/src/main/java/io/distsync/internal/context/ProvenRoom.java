@@ -20,7 +20,7 @@ final class ProvenRoom {
      * capacity may have changed too, so the proof covers only what the store has answered since.
      *
      * Trials. Behind a backlog, distance looks like the queue of other nodes. If no reply is prompt for a while, the node tries
-     * the present round trip as its base, with a small gain. A queue then grows, which refutes that base until the next trial.
+     * a steady round trip as its base, with a small gain. A queue then grows, which refutes that base until the next trial.
      */
 
     private static final double LARGE_GAIN = 8;
@@ -63,8 +63,13 @@ final class ProvenRoom {
         REFUTED
     }
 
-    /** A round trip that has ended at the given time. */
-    record Reply(long load, long nanos, long at) {}
+    /** A round trip that has ended at the given time, and the length that round trips had when it began. */
+    record Reply(long load, long nanos, long earlierNanos, long at) {
+
+        boolean isSteady() {
+            return Math.abs(nanos - earlierNanos) < JITTER_NANOS + nanos * CAUTIOUS_TOLERANCE;
+        }
+    }
 
     private final long timeoutNanos;
     private long baseNanos = Long.MAX_VALUE;
@@ -73,7 +78,7 @@ final class ProvenRoom {
     private long loadAtBase;
     private long nanosAtBase;
     private long trialIntervalNanos = MIN_TRIAL_INTERVAL_NANOS;
-    private Reply lastPrompt = new Reply(0, 0, 0);
+    private Reply lastPrompt = new Reply(0, 0, 0, 0);
     private Reply proof = lastPrompt;
     private double gain;
 
@@ -124,7 +129,7 @@ final class ProvenRoom {
         long load = Math.min(reply.load, bytesSinceBase);
         double replyGain = gainOf(reply, demand);
         if (isDelayed || load >= proof.load || load * replyGain >= Math.min(proof.load * gain, maxBytes(reply.at))) {
-            proof = new Reply(load, reply.nanos, reply.at);
+            proof = new Reply(load, reply.nanos, reply.earlierNanos, reply.at);
             gain = replyGain;
         }
     }
@@ -132,7 +137,7 @@ final class ProvenRoom {
     private void onDelay(Reply reply, Demand atSend, Demand demand) {
         if (atSend == Demand.SATISFIED && !isExplainedByLoad(reply)) {
             raiseBase(reply, Base.OBSERVED);
-        } else if (reply.at - lastPrompt.at > trialIntervalNanos) {
+        } else if (reply.at - lastPrompt.at > trialIntervalNanos && reply.isSteady()) {
             raiseBase(reply, base == Base.CONFIRMED ? Base.REFUTED : Base.ON_TRIAL);
             trialIntervalNanos = Math.min(2 * trialIntervalNanos, MAX_TRIAL_INTERVAL_NANOS);
         } else if (isCautious(demand) && base != Base.CONFIRMED) {
