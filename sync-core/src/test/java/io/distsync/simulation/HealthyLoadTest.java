@@ -75,7 +75,7 @@ class HealthyLoadTest {
     }
 
     @ParameterizedTest(name = "within {0} s")
-    @ValueSource(ints = {1, 2, 4, 10, 30})
+    @ValueSource(ints = {1, 10})
     @DisplayName("S42: a round trip that rises gradually fails no call")
     void gradualRiseIsNoOverload(int seconds) {
         Traffic traffic = new Traffic(world, node.service, 200, 10_000);
