@@ -92,7 +92,7 @@ final class ProvenRoom {
         return (long) Math.min(proof.load * Math.min(gain, roundTrips), maxBytes(now));
     }
 
-    private long maxBytes(long now) {
+    private double maxBytes(long now) {
         if (now - proof.at < 2 * (proof.nanos + StorePace.HORIZON_NANOS)) {
             return MAX_BYTES;
         }
