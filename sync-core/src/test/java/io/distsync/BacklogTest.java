@@ -35,6 +35,8 @@ class BacklogTest {
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final Gate gate = new Gate();
     private final Queue<MapChange<Board>> received = new ConcurrentLinkedQueue<>();
+
+    @SuppressWarnings("NullAway.Init") // Each test calls open().
     private SyncService node;
 
     record Board(List<String> names, int counter) {

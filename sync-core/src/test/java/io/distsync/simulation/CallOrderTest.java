@@ -149,7 +149,7 @@ class CallOrderTest {
     @DisplayName("S44: a flood of reads does not starve the writes of their key")
     void writePassesAFloodOfReads() {
         world.store.setCapacity(400);
-        IntStream.range(0, 5_000).forEach(i -> get(map, "hot"));
+        readOften(map, "hot", 5_000);
 
         var write = map.putAsync("hot", "new");
         world.run(1_000);
@@ -181,7 +181,13 @@ class CallOrderTest {
     }
 
     private void fillWindow() {
-        IntStream.range(0, 200).forEach(i -> get(map(node.service, "other"), "key"));
+        readOften(map(node.service, "other"), "key", 200);
+    }
+
+    private static void readOften(SyncMap<String> map, String key, int times) {
+        for (int i = 0; i < times; i++) {
+            var unused = map.getAsync(key);
+        }
     }
 
     private <R> List<R> results(List<CompletableFuture<R>> calls) {

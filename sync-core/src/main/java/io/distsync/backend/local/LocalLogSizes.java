@@ -85,7 +85,7 @@ final class LocalLogSizes {
         Tally known = suspects.get(topic);
         Tally tally = known != null ? known : new Tally();
         Forecast forecast = tally.add(sample, retained);
-        if (forecast.outgrows(limit) && tally.isRecurring()) {
+        if (forecast.outgrows((double) limit) && tally.isRecurring()) {
             warning.report(topic, forecast, heapBytes);
         } else if (forecast.finalBytes() <= (known == null ? limit : limit * SUSPECT_FRACTION)
                 || forecast.changes() >= retained) {

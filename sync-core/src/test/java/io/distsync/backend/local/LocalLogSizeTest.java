@@ -7,7 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.LogSizeWarnings;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the warning about a log that outgrows a heap of 256 MB. */
-@FullBuildTest
+@SlowTest
 class LocalLogSizeTest {
 
     record Board(int moves, List<String> rows) {}

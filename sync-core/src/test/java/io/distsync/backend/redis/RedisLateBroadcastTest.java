@@ -10,7 +10,6 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.UnavailableBroadcaster;
-import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a log keeps for nodes that wait for a broadcast. The broker confirms each commit, so the outbox shows no delay. */
 @ServerTest
-@FullBuildTest
 class RedisLateBroadcastTest extends RedisTestCase {
 
     private static final String FALLBACKS = "test:fallbacks";

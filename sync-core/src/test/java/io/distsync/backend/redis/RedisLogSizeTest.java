@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.LogSizeWarnings;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.UnavailableBroadcaster;
-import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the warning about a log that outgrows a server of 64 MB, whose scripts cannot call {@code INFO}. */
 @ServerTest
-@FullBuildTest
 class RedisLogSizeTest extends RedisTestCase {
 
     @AutoClose

@@ -87,6 +87,8 @@ class RedisWindowTest {
     private static <R> CompletableFuture<Boolean> inTurn(int turn, Supplier<CompletableFuture<Optional<R>>> call) {
         var later = CompletableFuture.delayedExecutor(
                 turn * 1_000L / CALLS_PER_SECOND, TimeUnit.MILLISECONDS, Runnable::run);
-        return CompletableFuture.supplyAsync(call, later).thenCompose(result -> result.thenApply(Optional::isPresent));
+        return CompletableFuture.supplyAsync(() -> call, later)
+                .thenCompose(Supplier::get)
+                .thenApply(Optional::isPresent);
     }
 }

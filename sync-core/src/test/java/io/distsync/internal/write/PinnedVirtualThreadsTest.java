@@ -136,7 +136,7 @@ class PinnedVirtualThreadsTest {
         }
 
         startUntilItWaits(() -> {
-            startVirtualThread(pinnedWait::get);
+            startVirtualThread(new FutureTask<>(pinnedWait::get));
             Batches.gather(100, new CombiningLock<>());
             return mayReply.complete(true);
         });
