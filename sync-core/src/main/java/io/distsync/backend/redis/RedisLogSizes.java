@@ -56,7 +56,7 @@ final class RedisLogSizes {
                     Replies.requireKind("E", topic, reply);
                     Forecast forecast = new Forecast(Replies.number(reply, 2), Replies.number(reply, 1), retained);
                     if (outgrows(forecast, memory)) {
-                        warning.report(topic, forecast, memory.capacity());
+                        warning.report(topic, forecast, (long) roomFor(forecast, memory));
                     }
                 })
                 .whenComplete((done, failure) -> {
@@ -66,9 +66,14 @@ final class RedisLogSizes {
                 });
     }
 
-    /** A server that evicts keys may always be full. On any other full server, a small log is not the cause. */
+    /** On a full server, a small log is not the cause. */
     private static boolean outgrows(Forecast forecast, ServerMemory memory) {
+        return forecast.outgrows(Math.max(roomFor(forecast, memory), memory.capacity() / 10.0) / 2);
+    }
+
+    /** A server that evicts keys may always be full. */
+    private static double roomFor(Forecast forecast, ServerMemory memory) {
         double others = memory.evicts() ? 0 : Math.max(0, memory.used() - forecast.presentBytes());
-        return forecast.outgrows(Math.max(memory.capacity() - others, memory.capacity() / 10.0) / 2);
+        return Math.max(0, memory.capacity() - others);
     }
 }

@@ -54,8 +54,8 @@ public final class LogSizeWarning {
             LogEvent.TOPIC_LOG_TOO_LARGE
                     .on(log)
                     .log(
-                            "The log of topic '{}' will reach about {} MB, because it retains {} changes of about {} bytes;"
-                                    + " {} has {} MB in total. Lower sync.retention or Topic.withRetention (at least {}),"
+                            "The log of topic '{}' will reach about {} MB if the writes continue, because it retains {} changes of about {} bytes;"
+                                    + " {} has at most {} MB for it. Lower sync.retention or Topic.withRetention (at least {}),"
                                     + " store smaller values, or add memory",
                             topic,
                             Math.round(forecast.finalBytes() / 1e6),
