@@ -16,7 +16,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives a node slow replies that do not stem from its load, in virtual time. {@link WindowReferenceTest} generates more of them. */
 class HealthyLoadTest {
@@ -74,14 +73,16 @@ class HealthyLoadTest {
         assertThat(grant.join().orElseThrow().isValid()).isTrue();
     }
 
-    @ParameterizedTest(name = "within {0} s")
-    @ValueSource(ints = {1, 10})
+    @ParameterizedTest(name = "within {0} s, with a timeout of {1} ms")
+    @CsvSource({"1, 5000", "10, 5000", "2, 1500", "7, 1500", "20, 1500"})
     @DisplayName("S42: a round trip that rises gradually fails no call")
-    void gradualRiseIsNoOverload(int seconds) {
-        Traffic traffic = new Traffic(world, node.service, 200, 10_000);
+    void gradualRiseIsNoOverload(int seconds, int timeoutMillis) {
+        world.timeout = Duration.ofMillis(timeoutMillis);
+        SimulatedNode moving = world.start("b", started -> {});
+        Traffic traffic = new Traffic(world, moving.service, 200, 10_000);
         for (int millis = 0; millis <= 400; millis += 4) {
             int distance = millis;
-            world.after(seconds * 1_000L * distance / 400, () -> node.link.setDistance(distance));
+            world.after(seconds * 1_000L * distance / 400, () -> moving.link.setDistance(distance));
         }
 
         traffic.flow(60, seconds * 1_000L + 15_000);

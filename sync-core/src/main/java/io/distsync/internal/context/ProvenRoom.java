@@ -16,8 +16,9 @@ final class ProvenRoom {
      * Bound. A store that has worked off a load within one round trip needs at most n round trips for n times that load. This time
      * stays within the patience that the leases permit.
      *
-     * Base. It falls with any faster reply. It rises if a request that has found no backlog is slower than its load explains. The
-     * capacity may have changed too, so the proof covers only what the store has answered since.
+     * Base. It falls with any faster reply. It rises if a request that has found no backlog is slower than its load explains, or if
+     * the round trip drifts within the usual distances. The capacity may have changed too, so the proof covers only what the store
+     * has answered since.
      *
      * Trials. Behind a backlog, distance looks like the queue of other nodes. If no reply is prompt for a while, the node tries
      * a steady round trip as its base, with a small gain. A queue then grows, which refutes that base until the next trial.
@@ -135,7 +136,8 @@ final class ProvenRoom {
     }
 
     private void onDelay(Reply reply, Demand atSend, Demand demand) {
-        if (atSend == Demand.SATISFIED && !isExplainedByLoad(reply)) {
+        boolean mayBeDistance = reply.isSteady() && reply.nanos < StorePace.MAX_DISTANCE_NANOS;
+        if (atSend == Demand.SATISFIED && (mayBeDistance || !isExplainedByLoad(reply))) {
             raiseBase(reply, Base.OBSERVED);
         } else if (reply.at - lastPrompt.at > trialIntervalNanos && reply.isSteady()) {
             raiseBase(reply, base == Base.CONFIRMED ? Base.REFUTED : Base.ON_TRIAL);

@@ -14,6 +14,9 @@ public final class ShortLeases {
     /** A renewal has two thirds of its lease to arrive, so it also survives a queue of twice the patience. */
     private static final int PATIENCES_PER_LEASE = 4;
 
+    /** Renewals and a release follow an acquisition, and lengthen the queue without waiting for the window. */
+    private static final int REQUESTS_PER_ACQUISITION = 4;
+
     /** {@link StorePace} permits about as much on a distant store, so a slowdown finds no more in flight. */
     private static final long MAX_PATIENCE_WITH_LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
@@ -32,9 +35,18 @@ public final class ShortLeases {
 
     /** Notes the leases that the mutations grant. A fixed period has no holder. */
     public void onWrite(List<Mutation> mutations) {
+        add(mutations, 1);
+    }
+
+    /** Notes the leases of an acquisition before it waits for the window. For a while, they count as shorter than they are. */
+    public void onAcquisition(List<Mutation> mutations) {
+        add(mutations, REQUESTS_PER_ACQUISITION);
+    }
+
+    private void add(List<Mutation> mutations, int divisor) {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i).lease() instanceof LeaseRule.Set lease && !lease.isFixed()) {
-                add(TimeUnit.MILLISECONDS.toNanos(lease.ttlMillis()));
+                add(TimeUnit.MILLISECONDS.toNanos(lease.ttlMillis()) / divisor);
             }
         }
     }

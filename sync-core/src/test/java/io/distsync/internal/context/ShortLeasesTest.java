@@ -34,6 +34,14 @@ class ShortLeasesTest {
     }
 
     @Test
+    void acquisitionLimitsThePatienceFurther() {
+        LeaseRule lease = LeaseRule.set("lock", Duration.ofSeconds(16));
+        leases.onAcquisition(List.of(Mutation.putSequential("", Payload.ofBytes(new byte[1]), lease)));
+
+        assertThat(patience()).hasSeconds(1);
+    }
+
+    @Test
     void timeToLiveOfAnEntryDoesNotLimitThePatience() {
         grant(LeaseRule.fixed(Duration.ofSeconds(1)));
 
