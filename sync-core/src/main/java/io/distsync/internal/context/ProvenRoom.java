@@ -67,6 +67,10 @@ final class ProvenRoom {
     /** A round trip that has ended at the given time, and the length that round trips had when it began. */
     record Reply(long load, long nanos, long earlierNanos, long at) {
 
+        boolean overlaps(Reply earlier) {
+            return earlier.load > 0 && at - earlier.at < nanos;
+        }
+
         boolean isSteady() {
             return Math.abs(nanos - earlierNanos) < JITTER_NANOS + nanos * CAUTIOUS_TOLERANCE;
         }
@@ -76,10 +80,10 @@ final class ProvenRoom {
     private long baseNanos = Long.MAX_VALUE;
     private long bytesSinceBase;
     private Base base = Base.OBSERVED;
-    private long loadAtBase;
-    private long nanosAtBase;
     private long trialIntervalNanos = MIN_TRIAL_INTERVAL_NANOS;
     private Reply lastPrompt = new Reply(0, 0, 0, 0);
+    private Reply lastDelayed = lastPrompt;
+    private Reply lastRaise = lastPrompt;
     private Reply proof = lastPrompt;
     private double gain;
 
@@ -113,7 +117,7 @@ final class ProvenRoom {
             base = Base.OBSERVED;
             trialIntervalNanos = MIN_TRIAL_INTERVAL_NANOS;
         }
-        if (base != Base.OBSERVED && reply.nanos < nanosAtBase - toleranceNanos(demand)) {
+        if (base != Base.OBSERVED && reply.nanos < lastRaise.nanos - toleranceNanos(demand)) {
             base = Base.REFUTED; // Unlike a queue, a distance does not fluctuate.
         }
         baseNanos = Math.min(baseNanos, reply.nanos);
@@ -123,6 +127,7 @@ final class ProvenRoom {
             onDelay(reply, atSend, demand);
         } else {
             lastPrompt = reply;
+            long loadAtBase = Math.max(lastRaise.load, StorePace.MIN_BYTES);
             if (base == Base.ON_TRIAL && Math.min(reply.load, bytesSinceBase) > CONFIRMING_GROWTH * loadAtBase) {
                 base = Base.CONFIRMED;
             }
@@ -142,17 +147,17 @@ final class ProvenRoom {
         } else if (reply.at - lastPrompt.at > trialIntervalNanos && reply.isSteady()) {
             raiseBase(reply, base == Base.CONFIRMED ? Base.REFUTED : Base.ON_TRIAL);
             trialIntervalNanos = Math.min(2 * trialIntervalNanos, MAX_TRIAL_INTERVAL_NANOS);
-        } else if (isCautious(demand) && base != Base.CONFIRMED) {
-            base = Base.REFUTED;
+        } else {
+            lastDelayed = reply;
+            base = isCautious(demand) && base != Base.CONFIRMED ? Base.REFUTED : base;
         }
     }
 
     private void raiseBase(Reply reply, Base kind) {
         base = kind;
         baseNanos = reply.nanos;
-        nanosAtBase = reply.nanos;
+        lastRaise = reply;
         bytesSinceBase = 0;
-        loadAtBase = Math.max(reply.load, StorePace.MIN_BYTES);
         lastPrompt = reply;
     }
 
@@ -170,8 +175,16 @@ final class ProvenRoom {
         } else if (promptness < 1) {
             return (double) baseNanos / reply.nanos;
         }
-        boolean isNeeded = demand == Demand.WAITING || isTimeoutShort();
-        return Math.min(promptness, isNeeded && !isCautious(demand) ? LARGE_GAIN : SMALL_GAIN);
+        return Math.min(promptness, maxGain(reply, demand));
+    }
+
+    /** A busy server answers in batches, whose replies take equally long. Only a whole round trip shows that there is no queue. */
+    private double maxGain(Reply reply, Demand demand) {
+        if (reply.overlaps(lastDelayed)) {
+            return 1;
+        }
+        boolean isLarge = isTimeoutShort() || (demand == Demand.WAITING && !reply.overlaps(lastRaise));
+        return isLarge && !isCautious(demand) ? LARGE_GAIN : SMALL_GAIN;
     }
 
     /** Returns how many times the delay of the reply fits into the tolerance. */
