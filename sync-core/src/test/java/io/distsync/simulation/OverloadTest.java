@@ -293,6 +293,18 @@ class OverloadTest {
     }
 
     @Test
+    @DisplayName("S42: the first large commits of a sudden overload have a known outcome")
+    void suddenOverloadLeavesNoOutcomeUnknown() {
+        world.store.setCapacity(200);
+
+        offer(Work.READS_AND_UPDATES, 4_000, 2);
+        world.run(2 * TIMEOUT_MILLIS);
+
+        assertThat(written).isPositive();
+        assertThat(unknown).isZero();
+    }
+
+    @Test
     void onePauseOfTheStoreShedsNothing() {
         world.store.setCapacity(100_000);
         offer(Work.READS_AND_UPDATES, 1_000, 1);
