@@ -142,7 +142,8 @@ final class ProvenRoom {
 
     private void onDelay(Reply reply, Demand atSend, Demand demand) {
         boolean mayBeDistance = reply.isSteady() && reply.nanos < StorePace.MAX_DISTANCE_NANOS;
-        if (atSend == Demand.SATISFIED && (mayBeDistance || !isExplainedByLoad(reply))) {
+        boolean hasJumped = !isExplainedByLoad(reply) && !reply.overlaps(lastRaise); // A queue climbs in several steps.
+        if (atSend == Demand.SATISFIED && (mayBeDistance || hasJumped)) {
             raiseBase(reply, Base.OBSERVED);
         } else if (reply.at - lastPrompt.at > trialIntervalNanos && reply.isSteady()) {
             raiseBase(reply, base == Base.CONFIRMED ? Base.REFUTED : Base.ON_TRIAL);
