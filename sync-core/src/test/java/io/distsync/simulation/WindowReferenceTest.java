@@ -78,12 +78,13 @@ class WindowReferenceTest {
                 start += phase.idleMillis;
                 long elapsed = call.startMillis() - start;
                 boolean meetsPhase = elapsed > -timeoutMillis && elapsed < phase.millis + timeoutMillis;
+                long needed = ROUND_TRIPS_TO_OPEN * phase.distanceMillis + PROBE_MILLIS;
                 boolean meetsStall = call.topic().equals(Traffic.topic(0))
                         && phase.stallMillis > 0
-                        && elapsed > -timeoutMillis
+                        && elapsed + call.millis() + needed > 0
                         && elapsed < phase.stallMillis;
-                long needed = ROUND_TRIPS_TO_OPEN * phase.distanceMillis + PROBE_MILLIS;
-                if ((meetsPhase && spare < needed) || (meetsStall && spare < needed + timeoutMillis / 2)) {
+                long spareAfterStall = Math.min(spare, timeoutMillis - (phase.stallMillis - elapsed));
+                if ((meetsPhase && spare < needed) || (meetsStall && spareAfterStall < needed + timeoutMillis / 2)) {
                     return false;
                 }
                 start += phase.millis;
