@@ -2,6 +2,7 @@ package io.distsync.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.SyncMap;
@@ -9,11 +10,13 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The cases of the kind {@code topics} that need local mode or the sources. The test kit has the others. */
@@ -24,16 +27,16 @@ class TopicInventoryTest {
 
     @Test
     void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
-        List<String> declaring = new ClassFileImporter()
-                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                        .importPackages("io.distsync")
-                        .get(TopicOwner.class)
-                        .getMethodCallsToSelf()
-                        .stream()
-                        .filter(call -> call.getName().equals("declare"))
-                        .map(call -> call.getOriginOwner().getName())
-                        .distinct()
-                        .toList();
+        JavaClasses library = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importPackages("io.distsync");
+        List<String> declaring = Stream.of(TopicOwner.class, TopicPriority.class)
+                .flatMap(type -> library.get(type).getMethodCallsToSelf().stream())
+                .filter(call -> call.getName().startsWith("declare"))
+                .filter(call -> !call.getOriginOwner().isEquivalentTo(TopicPriority.class))
+                .map(call -> call.getOriginOwner().getName())
+                .distinct()
+                .toList();
         String resources = "sync-core/src/main/resources/";
 
         assertThat(Repository.read(resources + OwnerDeclarations.RESOURCE)
