@@ -117,7 +117,7 @@ final class LocalLogSizes {
         return mutation instanceof Mutation.Delete delete ? delete.key() : null;
     }
 
-    /** What the changes of a topic have added to its log since it became a suspect. */
+    /** The growth of a topic's log since it became a suspect. */
     private final class Tally {
 
         /** A topic may alternate between a few large objects, which the log holds only once. */

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the backend, the services and the starter of one node share. A node is a backend with all its wrappers. Thread-safe. */
+/** The state that the backend, the services and the starter of one node share. A node is a backend with all its wrappers. Thread-safe. */
 public final class NodeState {
 
     /** The key is the backend, because it needs the state before a service exists, and the SPI has no place for it. */
