@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,40 @@ class FirstLoadTest {
 
         assertThat(read).succeedsWithin(BOUND);
         open(service).await();
+        assertWarnedOnce("unreachable");
+    }
+
+    @Test
+    @DisplayName("F28: a first read waits through a brief outage")
+    void aReadWaitsThroughABriefOutage() {
+        SyncBackend returning = new ForwardingSyncBackend(backend) {
+            @Override
+            public BackendInfo info() {
+                time.advance(Duration.ofSeconds(1));
+                return info;
+            }
+        };
+        try (SyncService node =
+                SyncService.builder(returning).time(time).timeout(CALL_TIMEOUT).build()) {
+            FirstLoad view = open(node);
+            info = new BackendInfo("test", true, 1, time.instant(), Map.of());
+            time.schedule(view::loaded, Duration.ofSeconds(2));
+
+            view.await();
+
+            assertThat(view.isLoaded()).isTrue();
+            assertThat(warnings.list).isEmpty();
+        }
+    }
+
+    @Test
+    void anOutageOfMoreThanThreeSecondsDelaysNoRead() {
+        info = new BackendInfo("test", true, 1, time.instant().minusMillis(3_001), Map.of());
+        Thread.currentThread().interrupt(); // A wait would report the interrupt.
+
+        load.await();
+
+        assertThat(Thread.interrupted()).isTrue();
         assertWarnedOnce("unreachable");
     }
 
