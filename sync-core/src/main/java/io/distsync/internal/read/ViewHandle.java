@@ -52,6 +52,10 @@ class ViewHandle<T, V extends View<T>> implements Subscription {
         tasks.remove(task);
     }
 
+    final boolean hasConsumers() {
+        return !tasks.isEmpty();
+    }
+
     final Stream<SyncStatus.ListenerStatus> listeners() {
         return tasks.stream()
                 .flatMap(task ->
