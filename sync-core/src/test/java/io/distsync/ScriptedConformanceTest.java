@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
     SyncTestKit.Elections.class,
     SyncTestKit.Registry.class,
     SyncTestKit.FirstReads.class,
+    SyncTestKit.HolderReads.class,
     SyncTestKit.Events.class,
     SyncTestKit.Shards.class,
     SyncTestKit.Jobs.class

@@ -92,6 +92,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     @Override
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
         Objects.requireNonNull(loader, "loader");
+        cache.confirmIfHolding(key);
         MemoryEntry<Object> plain = cache.plainHit(key);
         if (plain != null) {
             return (V) plain.value();

@@ -4,7 +4,9 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Payload;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.InvalidationMessages;
+import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,6 +190,9 @@ final class Invalidations {
     }
 
     private void mark(int stripe, String id) {
+        memory.context
+                .holders()
+                .onUndeliveredInvalidation(() -> "cache '" + Text.printable(TopicName.given(cache)) + "'");
         pending.compute(stripe, (unused, existing) -> {
             Map<String, Long> marks = existing == null ? new ConcurrentHashMap<>() : existing;
             marks.put(id, clock.incrementAndGet());

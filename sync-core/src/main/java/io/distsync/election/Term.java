@@ -1,5 +1,6 @@
 package io.distsync.election;
 
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.Fence;
@@ -12,13 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A term of a local candidate. */
-final class Term implements LeaderTerm {
+final class Term implements LeaderTerm, Holders.Granted {
 
     /* Threads. Any thread may use the term, and the candidate's mailbox ends it. */
 
     private final SyncElections elections;
     private final String election;
     private final String topicName;
+    private final Holders.Grant grant;
     private final LeasedEntry<StoredCandidate> entry;
 
     private final CompletableFuture<RevocationReason> ended = new CompletableFuture<>();
@@ -32,6 +34,7 @@ final class Term implements LeaderTerm {
         this.elections = elections;
         this.election = election;
         this.topicName = topic.name();
+        this.grant = elections.runtime().newGrant();
         entry = topic.newEntry(Succession.LEADER, loss -> onLeaseLost.accept(this, revocationReason(loss)));
     }
 
@@ -52,6 +55,11 @@ final class Term implements LeaderTerm {
     @Nullable
     RevocationReason endReason() {
         return ended.getNow(null);
+    }
+
+    @Override
+    public Holders.Section orderReads() {
+        return grant.enter();
     }
 
     @Override

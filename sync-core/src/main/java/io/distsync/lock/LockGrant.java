@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class LockGrant implements FencedHolder, AutoCloseable {
 
-    private final HoldHandle handle;
+    final HoldHandle handle;
 
     LockGrant(HoldHandle handle) {
         this.handle = handle;

@@ -13,6 +13,7 @@ import io.distsync.error.StaleTokenException;
 import io.distsync.internal.backend.feed.Findings;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.concurrent.HeldTopics.Lock;
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.text.TokenFormat;
@@ -63,6 +64,7 @@ final class JoinedCalls {
     private final Thread owner = Thread.currentThread();
     private final HeldTopics heldTopics;
     private final HeldTopics.Holder locks;
+    private final Holders holders;
     private final BackendTransaction store;
     private final Map<String, ProvisionalCommits> commitsByTopic = new LinkedHashMap<>();
     private final Set<String> topicsInWrite = new HashSet<>();
@@ -70,7 +72,8 @@ final class JoinedCalls {
     private @Nullable StagingArea lastArea;
     private Phase phase = Phase.ACTIVE;
 
-    JoinedCalls(HeldTopics heldTopics, BackendTransaction store) {
+    JoinedCalls(HeldTopics heldTopics, Holders holders, BackendTransaction store) {
+        this.holders = holders;
         this.heldTopics = heldTopics;
         this.locks = heldTopics.newHolder();
         this.store = store;
@@ -189,6 +192,7 @@ final class JoinedCalls {
                     : new NotAppliedException(message, e);
         }
         phase = Phase.VERIFIED;
+        holders.onUnshownWrite(); // A lock can end with the transaction, before afterCommit() has updated the views.
     }
 
     private Version headOf(String topic) {
@@ -211,6 +215,7 @@ final class JoinedCalls {
         phase = Phase.ENDED;
         locks.retainFirst(0);
         commitsByTopic.clear();
+        holders.onUnshownWrite();
     }
 
     void requireActive() {

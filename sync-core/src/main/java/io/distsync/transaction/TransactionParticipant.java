@@ -2,6 +2,7 @@ package io.distsync.transaction;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendTransaction;
+import io.distsync.internal.context.Holders;
 import java.util.Objects;
 
 /**
@@ -25,7 +26,8 @@ public final class TransactionParticipant implements AutoCloseable {
     private final SyncTransaction transaction;
 
     private TransactionParticipant(SyncService service, BackendTransaction store) {
-        this.calls = new JoinedCalls(DefaultSyncTransaction.fences(service).heldTopics(), store);
+        this.calls = new JoinedCalls(
+                DefaultSyncTransaction.fences(service).heldTopics(), Holders.of(service.backend()), store);
         this.transaction = new DefaultSyncTransaction(service, calls);
     }
 

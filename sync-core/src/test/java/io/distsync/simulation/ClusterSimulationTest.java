@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.election.ElectionWorkload;
 import io.distsync.job.JobWorkload;
+import io.distsync.lock.HolderReadWorkload;
 import io.distsync.lock.LockWorkload;
 import io.distsync.simulation.SimulationLog.Line;
 import java.util.ArrayList;
@@ -98,6 +99,7 @@ class ClusterSimulationTest {
                     new OpeningWorkload(world),
                     new UndecodableWorkload(world),
                     new LockWorkload(world),
+                    new HolderReadWorkload(world),
                     new ElectionWorkload(world),
                     new JobWorkload(world));
             Consumer<SimulatedNode> application = node -> workloads.forEach(workload -> workload.start(node));

@@ -57,6 +57,7 @@ public final class SimulatedLink extends AbstractSyncBackend {
     private int connection;
 
     private int calls;
+    private int pendingChecks;
     private long distanceMillis;
     private long commitDelayMillis;
     private Predicate<String> isStalled = topic -> false;
@@ -220,6 +221,17 @@ public final class SimulatedLink extends AbstractSyncBackend {
                 ? call(() -> feed(topic).countRead(after, world.store.history(topic, after, pageSize(limit))))
                         .thenApply(feed(topic)::onReply)
                 : call(() -> world.store.history(topic, after, limit));
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp(String topic) {
+        pendingChecks++;
+        return super.catchUp(topic).thenRun(() -> pendingChecks--);
+    }
+
+    /** Returns whether a check for a holder has not ended yet. */
+    public boolean isCatchingUp() {
+        return pendingChecks > 0;
     }
 
     private int pageSize(int requested) {

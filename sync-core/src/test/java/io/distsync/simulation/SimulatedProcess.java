@@ -2,6 +2,7 @@ package io.distsync.simulation;
 
 import static io.distsync.simulation.Timeline.NANOS_PER_MILLI;
 
+import io.distsync.internal.context.Holder;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,13 +11,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** The timers and threads of one process in virtual time. A test can pause and kill the process. */
-public final class SimulatedProcess implements Scheduler {
+public final class SimulatedProcess implements Scheduler, Holder.Clock {
 
     private static final long MAX_THREAD_START_NANOS = 100_000;
 
@@ -69,13 +71,27 @@ public final class SimulatedProcess implements Scheduler {
 
     /** Blocks the current task in virtual time. An interrupt only sets its flag. */
     public void sleep(long millis) {
+        await(new CompletableFuture<>(), millis * NANOS_PER_MILLI);
+    }
+
+    @Override
+    public long nanos() {
+        return time.nanos();
+    }
+
+    /** Blocks as {@link #sleep} does, but at most until the future is done. */
+    @Override
+    public void await(CompletableFuture<?> future, long nanos) {
         if (!dead) {
             time.block(wakeUp -> {
+                Runnable once = () -> {
+                    if (wakeUps.remove(wakeUp)) {
+                        wakeUp.run();
+                    }
+                };
                 wakeUps.add(wakeUp);
-                after(millis, () -> {
-                    wakeUps.remove(wakeUp);
-                    wakeUp.run();
-                });
+                schedule(once, Duration.ofNanos(nanos));
+                var unused = future.whenComplete((result, failure) -> after(0, once));
             });
         }
         if (dead) {

@@ -191,7 +191,7 @@ public final class Simulation implements AutoCloseable {
         }
     }
 
-    void reach(Situation situation) {
+    public void reach(Situation situation) {
         reached.add(situation);
     }
 

@@ -1,7 +1,7 @@
 package io.distsync.simulation;
 
 /** The rare situations that checks depend on. The test fails if its seeds stop reaching one of them. */
-enum Situation {
+public enum Situation {
     /** A listener receives a change that the budget of its node is too small to hold. */
     LISTENER_BEHIND_BUFFER,
 
@@ -35,5 +35,11 @@ enum Situation {
     /** A {@code compareAndSet} expects an absent entry, which the preceding call of its node has written. */
     COMPARE_AND_SET_REFUSED_BY_OWN_WRITE,
     COMPARE_AND_SET_REFUSED_BY_OTHER_NODE,
-    COMPUTED_REMOVAL
+    COMPUTED_REMOVAL,
+
+    /** The feed has not brought the write of the previous holder when a node acquires the lock. */
+    HOLDER_AHEAD_OF_FEED,
+
+    /** A holder reads the write of its local predecessor without a request. */
+    INHERITED_CHECK
 }

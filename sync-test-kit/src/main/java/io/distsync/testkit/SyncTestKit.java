@@ -1,6 +1,7 @@
 package io.distsync.testkit;
 
 import io.distsync.FirstReadConformance;
+import io.distsync.HolderReadConformance;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
 import io.distsync.admin.AuditConformance;
@@ -140,6 +141,20 @@ public abstract class SyncTestKit {
      */
     @Nested
     public class FirstReads extends FirstReadConformance {
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /**
+     * The suite of the reads under a lock or another grant, with the tag {@code holder-reads}.
+     *
+     * @since 0.6.0
+     */
+    @Nested
+    public class HolderReads extends HolderReadConformance {
 
         @Override
         protected ServiceFixture createFixture() {

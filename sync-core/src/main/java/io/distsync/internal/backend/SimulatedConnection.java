@@ -87,6 +87,11 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
     }
 
     @Override
+    public CompletionStage<Void> catchUp(String topic) {
+        return super.catchUp(topic).thenCompose(sent -> whenDelivered());
+    }
+
+    @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         DelayedListener delayed = listener instanceof MergingListener merging
                 ? new DelayedMergingListener(merging)

@@ -62,11 +62,11 @@ final class IgnoredSettings {
     /** The settings that the starter reads from the environment, without a properties bean. */
     private static final String UNBOUND = "lock.shedlock.enabled lock.integration.enabled registry.discovery.enabled"
             + " registry.loadbalancer.enabled registry.register registry.id restore.application"
-            + " restore.directory restore.replace-bookkeeping redis.connection-factory";
+            + " restore.directory restore.replace-bookkeeping redis.connection-factory lock.confirm-reads";
 
     private static final String BACKEND = "prefix max-payload-size lease";
     private static final String SERVICE =
-            "retention max-conflicts shutdown-grace listener json threads circuit-breaker";
+            "retention max-conflicts shutdown-grace listener json threads circuit-breaker lock.confirm-reads";
     private static final String REGISTRATION = "registry.service registry.host registry.port registry.secure"
             + " registry.weight registry.pool registry.zone registry.metadata registry.health-check";
     private static final String CACHE_MANAGER =

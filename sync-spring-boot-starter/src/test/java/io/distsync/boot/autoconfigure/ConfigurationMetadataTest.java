@@ -47,6 +47,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.registry.discovery.enabled", "true"),
             Map.entry("sync.registry.loadbalancer.enabled", "true"),
             Map.entry("sync.lock.shedlock.enabled", "true"),
+            Map.entry("sync.lock.confirm-reads", "true"),
             Map.entry("sync.lock.integration.enabled", "true"),
             Map.entry("sync.listener.buffer", "none"),
             Map.entry("sync.lifecycle.load-stall-timeout", "1m"),

@@ -22,6 +22,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -152,7 +153,12 @@ public final class StoreAccess {
             String topic, Version known, TopicOptions options, List<Check> checks, List<Mutation> mutations) {
         RequestId request = new RequestId(senders.nextLong() | 1, 1);
         Commit commit = new Commit(topic, request, known, checks, mutations, Selection.none(), options);
-        CommitResult result = await(backend.commit(commit), OutcomeUnknownException::new);
+        CommitResult result;
+        try {
+            result = await(backend.commit(commit), OutcomeUnknownException::new);
+        } finally {
+            Holders.of(backend).onUnshownWrite();
+        }
         if (result instanceof CommitResult.TooOld) {
             throw NotAppliedException.transientFailure(
                     "topic '" + topic + "' has changed too often since it was read; try again", null);

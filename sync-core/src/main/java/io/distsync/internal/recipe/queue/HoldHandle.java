@@ -29,6 +29,12 @@ public final class HoldHandle {
         this.hold = hold;
     }
 
+    /** Lets the calling thread read the writes of earlier holders from local copies, until the hold ends. Returns this handle. */
+    public HoldHandle bindToCaller() {
+        hold.bindToCaller();
+        return this;
+    }
+
     public String name() {
         return hold.queue().name();
     }

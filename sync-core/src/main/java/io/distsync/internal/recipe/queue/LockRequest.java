@@ -6,6 +6,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
@@ -224,7 +225,10 @@ public final class LockRequest {
     /** Grants the request if its lease is still valid. Otherwise {@link #onLost} follows, and the request joins again. */
     void acquire() {
         if (entry().leased().isValid()) {
-            Hold granted = Hold.start(queue, entry(), options.maximumHold());
+            boolean inherits = Objects.requireNonNull(waiter).isExclusive();
+            Holders.Grant reads =
+                    inherits ? entry().sharedGrant() : queue.runtime().newGrant();
+            Hold granted = Hold.start(queue, entry(), reads, options.maximumHold());
             stopWaiting();
             state = State.GRANTED;
             hold = granted;

@@ -11,10 +11,12 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.internal.recipe.lease.LeasedEntry.Write;
 import io.distsync.lease.Release;
 import io.distsync.version.Limits;
+import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -70,6 +72,12 @@ final class QueueCommitBatcher {
     private final Queue<QueueWrite> backlog = new ConcurrentLinkedQueue<>();
     private boolean inFlight;
 
+    /** The head after the last commit of this node. */
+    private Version head = Version.ABSENT;
+
+    /** Belongs to all entries since the last change from elsewhere, because no holder on another node can come between them. */
+    private Holders.Grant sharedGrant;
+
     /** The commit in flight, if it has only one join. */
     private volatile @Nullable LoneJoin lone;
 
@@ -79,6 +87,7 @@ final class QueueCommitBatcher {
         this.queue = queue;
         this.mailbox = Mailbox.direct(queue::logUnexpected);
         this.orphans = new OrphanCleaner(queue, mailbox);
+        this.sharedGrant = queue.runtime().newGrant();
     }
 
     void submit(QueueWrite write) {
@@ -157,11 +166,15 @@ final class QueueCommitBatcher {
     }
 
     /** Registers all new entries first, so that each waiter recognizes a predecessor from the same batch as local. */
-    private static void onCommitted(Batch batch, Committed<Contender> committed, long sentNanos) {
+    private void onCommitted(Batch batch, Committed<Contender> committed, long sentNanos) {
         List<Written<Contender>> written = committed.written();
+        if (!followsOwnCommit(committed)) {
+            sharedGrant = queue.runtime().newGrant();
+        }
+        head = committed.head();
         int deleteCount = batch.deletes().size();
         for (int i = 0; i < batch.joins().size(); i++) {
-            batch.joins().get(i).entry().onJoinApplied(written.get(deleteCount + i), sentNanos);
+            batch.joins().get(i).entry().onJoinApplied(written.get(deleteCount + i), sentNanos, sharedGrant);
         }
         batch.joins().forEach(join -> join.entry().onJoined(committed.selected()));
         for (int i = 0; i < deleteCount; i++) {
@@ -169,6 +182,13 @@ final class QueueCommitBatcher {
             delete.write().applied(written.get(i), sentNanos);
             delete.entry().onDeleteFinished(Release.RELEASED);
         }
+    }
+
+    /** Each write of a batch uses one revision. */
+    private boolean followsOwnCommit(Committed<Contender> committed) {
+        return committed.head().epoch() == head.epoch()
+                && committed.head().revision()
+                        == head.revision() + committed.written().size();
     }
 
     /** Completes the deletes whose entry no longer exists and sends the rest of the batch again. */

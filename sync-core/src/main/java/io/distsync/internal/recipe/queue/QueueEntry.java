@@ -5,11 +5,13 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
+import io.distsync.internal.context.Holders;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.internal.recipe.lease.LeasedEntry.Write;
 import io.distsync.lease.Release;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,6 +53,7 @@ public final class QueueEntry {
     private final CompletableFuture<Release> released = new CompletableFuture<>();
     private final Set<Successor> successors = new LinkedHashSet<>();
     private QueueCommitBatcher.@Nullable Join join;
+    private volatile Holders.@Nullable Grant sharedGrant;
     private boolean handedOff;
     private boolean withdrawn;
     private boolean removed;
@@ -65,6 +68,11 @@ public final class QueueEntry {
 
     LeasedEntry<Contender> leased() {
         return leased;
+    }
+
+    /** Returns the grant that this entry shares with the local entries directly before it. */
+    Holders.Grant sharedGrant() {
+        return Objects.requireNonNull(sharedGrant);
     }
 
     // --- joining ----------------------------------------------------------------------------------------------------
@@ -84,7 +92,8 @@ public final class QueueEntry {
     }
 
     /** Starts the renewals and makes the entry visible to local waiters. */
-    void onJoinApplied(Written<Contender> written, long sentNanos) {
+    void onJoinApplied(Written<Contender> written, long sentNanos, Holders.Grant ofNeighbours) {
+        sharedGrant = ofNeighbours;
         put.applied(written, sentNanos);
         queue.add(this);
     }
