@@ -21,8 +21,10 @@ public interface DistributedSync<T> extends AutoCloseable {
      * acknowledged. If no state is stored, returns the topic's initial value, or {@code null} if the topic has none. A
      * closed handle still returns the last known state.
      *
-     * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait if the store is known
-     * to be unreachable, or on an event loop. It then logs a warning, and {@link #status()} is not current.
+     * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait on an event loop, or
+     * once the store has been unreachable for three seconds. It then logs a warning, and {@link #status()} is not current.
+     *
+     * <p>The first read under a lock asks the store, so it includes the writes of earlier holders.
      */
     T get();
 

@@ -9,8 +9,10 @@ import java.util.Set;
 /**
  * A live local copy of a map that serves reads without I/O. It is thread-safe.
  *
- * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait if the store is known
- * to be unreachable, or on an event loop. It then logs a warning, and {@link #status()} is not current.
+ * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait on an event loop, or
+ * once the store has been unreachable for three seconds. It then logs a warning, and {@link #status()} is not current.
+ *
+ * <p>The first read under a lock asks the store, so it includes the writes of earlier holders.
  */
 public interface MapReplica<V> extends AutoCloseable {
 
