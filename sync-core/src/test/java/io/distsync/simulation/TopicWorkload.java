@@ -7,6 +7,7 @@ import io.distsync.simulation.SimulatedFeed.Counts;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +124,11 @@ abstract class TopicWorkload implements Workload {
         healthySinceMillis = world.now();
         ledger.expectSuccess();
         momentWhenHealthy = journal.now();
-        world.nodes.forEach(node -> countsWhenHealthy.put(node, counts(node)));
+        List<SimulatedNode> nodes = List.copyOf(world.nodes);
+        // The first read of an observer that has just opened is still on its way.
+        world.after(
+                world.sizes.latencyMillis() + 1,
+                () -> nodes.forEach(node -> countsWhenHealthy.put(node, counts(node))));
     }
 
     @Override
