@@ -3,6 +3,7 @@ package io.distsync;
 import io.distsync.backend.LeaseRule;
 import io.distsync.internal.backend.LeaseChoice;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Specifies how a write affects the lease of its entry. */
 public final class LeaseOptions {
@@ -57,5 +58,26 @@ public final class LeaseOptions {
 
     LeaseChoice choice() {
         return choice;
+    }
+
+    /** Compares the settings. The ids that {@link #ttl} and {@link #ttlOnCreate} generate do not count. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof LeaseOptions that && toString().equals(that.toString());
+    }
+
+    @Override
+    public int hashCode() {
+        return toString().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        if (!(choice.onCreate() instanceof LeaseRule.Set lease)) {
+            return choice.equals(LeaseChoice.KEEP) ? "LeaseOptions.keep()" : "LeaseOptions.none()";
+        }
+        String call =
+                choice.dependsOnEntry() ? "ttlOnCreate(" : lease.isFixed() ? "ttl(" : "lease(" + lease.id() + ", ";
+        return "LeaseOptions." + call + Duration.ofMillis(lease.ttlMillis()) + ")";
     }
 }

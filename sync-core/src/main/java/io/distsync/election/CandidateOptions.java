@@ -4,6 +4,8 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -113,5 +115,25 @@ public final class CandidateOptions {
 
     int priority() {
         return priority;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CandidateOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "CandidateOptions[lease=" + lease + ", priority=" + priority + ", failBack=" + failBack + ", health="
+                + health + ", healthInterval=" + healthInterval + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(lease, priority, failBack, health, healthInterval);
     }
 }

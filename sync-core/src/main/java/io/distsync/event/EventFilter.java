@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.event.internal.format.StoredEvent;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,5 +67,24 @@ public final class EventFilter {
 
     boolean accepts(RecordedEvent<?> event) {
         return classes == null || classes.stream().anyMatch(each -> each.isInstance(event.data()));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof EventFilter that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "EventFilter[classes=" + classes + ", ignoredNames=" + ignoredNames + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(classes, ignoredNames);
     }
 }

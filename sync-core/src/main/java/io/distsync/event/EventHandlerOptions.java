@@ -3,6 +3,7 @@ package io.distsync.event;
 import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -113,5 +114,25 @@ public final class EventHandlerOptions {
     Duration stageLimit() {
         Duration limit = Collections.min(List.of(processing().retryTime(), LONGEST_STAGE));
         return Collections.max(List.of(limit, processing.stallTime()));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof EventHandlerOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "EventHandlerOptions[start=" + start + ", processing=" + processing + ", concurrency=" + concurrency
+                + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(start, processing, hasRetryTime, concurrency);
     }
 }

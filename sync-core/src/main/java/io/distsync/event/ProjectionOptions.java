@@ -2,7 +2,10 @@ package io.distsync.event;
 
 import io.distsync.internal.message.Text;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link Projection}. Immutable; the {@code with} methods return copies. */
 public final class ProjectionOptions {
@@ -102,5 +105,25 @@ public final class ProjectionOptions {
 
     EventFilter filter() {
         return filter;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ProjectionOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ProjectionOptions[version=" + version + ", policy=" + policy + ", retryTime=" + retryTime + ", filter="
+                + filter + ", stallTime=" + stallTime + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(version, policy, retryTime, filter, stallTime);
     }
 }

@@ -2,7 +2,10 @@ package io.distsync.job;
 
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The handling of missed runs, failures and crashes of a job. Instances are immutable. */
 public final class JobOptions {
@@ -207,5 +210,34 @@ public final class JobOptions {
 
     Duration lease() {
         return lease;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof JobOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "JobOptions[catchUp=" + catchUp + ", catchUpOnChange=" + catchUpOnChange + ", maxCatchUpAgeMillis="
+                + maxCatchUpAgeMillis + ", retries=" + retries + ", retryDelayMillis=" + retryDelayMillis + ", repeats="
+                + repeats + ", timeLimitMillis=" + timeLimitMillis + ", lease=" + lease + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(
+                catchUp,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease);
     }
 }

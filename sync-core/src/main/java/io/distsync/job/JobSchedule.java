@@ -3,6 +3,8 @@ package io.distsync.job;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -151,5 +153,19 @@ public final class JobSchedule {
         return next == null || next.isAfter(LAST_INSTANT)
                 ? NEVER
                 : next.plusNanos(999_999).toEpochMilli();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof JobSchedule that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(kind, description, calendar, periodMillis, initialDelayMillis);
     }
 }

@@ -2,6 +2,9 @@ package io.distsync.lock;
 
 import io.distsync.internal.recipe.queue.HoldOptions;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The lease length, maximum hold and mode (exclusive or shared) of a lock. Instances are immutable. */
 public final class LockOptions {
@@ -56,5 +59,25 @@ public final class LockOptions {
 
     HoldOptions holdOptions() {
         return holdOptions;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof LockOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "LockOptions[lease=" + holdOptions.lease() + ", maximumHold=" + holdOptions.maximumHold() + ", shared="
+                + shared + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(holdOptions, shared);
     }
 }

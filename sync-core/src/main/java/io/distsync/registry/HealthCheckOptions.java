@@ -2,6 +2,9 @@ package io.distsync.registry;
 
 import io.distsync.internal.message.Text;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The timing and thresholds of a health check. Immutable; the {@code with} methods return copies. */
 public final class HealthCheckOptions {
@@ -91,5 +94,25 @@ public final class HealthCheckOptions {
                     + MAX_THRESHOLD + ", but is " + value);
         }
         return value;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HealthCheckOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "HealthCheckOptions[interval=" + interval + ", timeout=" + timeout + ", healthyThreshold="
+                + healthyThreshold + ", unhealthyThreshold=" + unhealthyThreshold + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(interval, timeout, healthyThreshold, unhealthyThreshold);
     }
 }

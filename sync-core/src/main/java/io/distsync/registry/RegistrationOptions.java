@@ -4,6 +4,8 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -91,5 +93,25 @@ public final class RegistrationOptions {
 
     HealthCheckOptions healthCheckOptions() {
         return healthCheckOptions;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RegistrationOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "RegistrationOptions[lease=" + lease + ", jitter=" + jitter + ", healthCheck=" + healthCheck
+                + ", healthCheckOptions=" + healthCheckOptions + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(lease, jitter, healthCheck, healthCheckOptions);
     }
 }

@@ -3,7 +3,10 @@ package io.distsync.registry.balance;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Options that control when a failing instance is ejected, and for how long. */
 public final class OutlierOptions {
@@ -112,5 +115,26 @@ public final class OutlierOptions {
         }
         int share = (int) ((long) instances * maximumEjectedPercent / 100);
         return Math.min(Math.max(1, share), instances - 1);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof OutlierOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "OutlierOptions[consecutiveFailures=" + consecutiveFailures + ", baseEjection=" + baseEjection
+                + ", maximumEjection=" + maximumEjection + ", maximumEjectedPercent=" + maximumEjectedPercent
+                + ", failures=" + failures + "]";
+    }
+
+    private List<?> settings() {
+        return Arrays.asList(consecutiveFailures, baseEjection, maximumEjection, maximumEjectedPercent, failures);
     }
 }
