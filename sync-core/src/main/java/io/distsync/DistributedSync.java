@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -81,6 +82,18 @@ public interface DistributedSync<T> extends AutoCloseable {
      * @return false if the timeout elapsed or the handle was closed
      */
     boolean changed(Duration timeout) throws InterruptedException;
+
+    /**
+     * Waits until the view has loaded and its state meets the condition. Any number of threads can wait. The condition runs on the calling
+     * thread with the newest state, so it can miss a state that is replaced at once.
+     *
+     * @param condition receives the result of {@link #get}. If that is {@code null}, a {@code NullPointerException} counts as false
+     * @return false if the timeout elapsed or the handle was closed
+     * @since 0.6.0
+     */
+    default boolean waitUntil(Predicate<? super T> condition, Duration timeout) throws InterruptedException {
+        throw notImplemented("waitUntil");
+    }
 
     /**
      * Calls the listener with the current state, if any, and then with {@link Delivery#EVERY} change. A reset can

@@ -278,6 +278,17 @@ public abstract class FirstReadConformance extends RecipeConformance {
     }
 
     @Test
+    @DisplayName("F70: waitUntil does not take the initial value for the state of a view that has not loaded")
+    void waitUntil() throws InterruptedException {
+        DistributedSync<String> handle =
+                reader.sync(Topic.of(name, String.class).withInitial(() -> "idle"));
+
+        assertThat(handle.waitUntil("idle"::equals, Duration.ofMillis(1))).isFalse();
+        replies.complete(null);
+        assertThat(handle.waitUntil("idle"::equals, BOUND)).isTrue();
+    }
+
+    @Test
     @DisplayName("F31: a new listener of a state receives each change after its registration")
     void stateListener() {
         Topic<String> topic = Topic.of(name, String.class);

@@ -13,9 +13,12 @@ import io.distsync.backend.Subscription;
 import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -391,5 +394,25 @@ abstract class HandleConformance {
                 assertThat(node.status().notCurrent()).isEmpty();
             });
         }
+    }
+
+    @Test
+    @DisplayName("F70: waitUntil wakes every waiting thread, and ends at its timeout or when the handle closes")
+    void waitUntil() throws InterruptedException {
+        Topic<String> topic = Topic.of(nodes().newName(), String.class);
+        DistributedSync<String> job = nodes().open().map(topic).sync("job");
+        var waiters = IntStream.range(0, 8)
+                .mapToObj(i -> Together.start("waiter", () -> job.waitUntil(state -> state.equals("done"), BOUND)))
+                .toList();
+        var inVain = Together.start("in vain", () -> job.waitUntil(state -> false, ChronoUnit.FOREVER.getDuration()));
+        assertThat(job.waitUntil(Objects::isNull, BOUND)).isTrue();
+        assertThat(job.waitUntil(Objects::nonNull, Duration.ofMillis(1))).isFalse();
+
+        nodes().rival(topic, "job", "running");
+        nodes().rival(topic, "job", "done");
+
+        assertThat(waiters).allMatch(Together.Running::result);
+        job.close();
+        assertThat(inVain.result()).isFalse();
     }
 }
