@@ -278,7 +278,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("F70: waitUntil does not take the initial value for the state of a view that has not loaded")
+    @DisplayName("F71: waitUntil does not take the initial value for the state of a view that has not loaded")
     void waitUntil() throws InterruptedException {
         DistributedSync<String> handle =
                 reader.sync(Topic.of(name, String.class).withInitial(() -> "idle"));

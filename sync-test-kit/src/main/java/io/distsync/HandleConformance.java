@@ -397,7 +397,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("F70: waitUntil wakes every waiting thread, and ends at its timeout or when the handle closes")
+    @DisplayName("F71: waitUntil wakes every waiting thread, and ends at its timeout or when the handle closes")
     void waitUntil() throws InterruptedException {
         Topic<String> topic = Topic.of(nodes().newName(), String.class);
         DistributedSync<String> job = nodes().open().map(topic).sync("job");

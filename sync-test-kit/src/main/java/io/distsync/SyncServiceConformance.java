@@ -232,6 +232,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("ConcurrentMap and whole maps")
+    class WholeMaps extends ConcurrentMapConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Updates that see absence")
     class Computing extends ComputeConformance {
         @Override

@@ -7,10 +7,13 @@ import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Trial;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The workloads on one {@link SharedMap}. Each fails unless the stored counters add up to the number of updates. */
 public final class MapWorkloads {
@@ -33,6 +36,31 @@ public final class MapWorkloads {
     /** Sixteen threads of each node increment random entries out of 100,000. */
     public static Workload<Supplier<SharedMap>> randomKeys() {
         return updates("keys", "Random keys", THREADS, ENTRIES);
+    }
+
+    /** One thread writes a table of 10,000 rows with one call. Each call changes every row. */
+    static Workload<Map<String, String>> putAll() {
+        return new Workload<>("put-all", "`putAll` of 10,000 rows", Metric.RATE, (fleet, map) -> {
+            Map<String, String> table =
+                    IntStream.range(0, 10_000).boxed().collect(Collectors.toMap(row -> "key-" + row, row -> ""));
+            AtomicLong calls = new AtomicLong();
+            Runnable write = () -> {
+                String value = "%0100d".formatted(calls.incrementAndGet());
+                table.replaceAll((key, earlier) -> value);
+                map.putAll(table);
+            };
+            return Workload.rate(
+                    fleet,
+                    Stream.of(write),
+                    1,
+                    count -> Checks.requireEqual(
+                            "number of current rows",
+                            map.entrySet().stream()
+                                    .filter(table.entrySet()::contains)
+                                    .distinct()
+                                    .count(),
+                            table.size()));
+        });
     }
 
     /** A further node increments an entry. The time ends when the listeners of all nodes have the new value. */

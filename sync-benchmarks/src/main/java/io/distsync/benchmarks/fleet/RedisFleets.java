@@ -1,6 +1,7 @@
 package io.distsync.benchmarks.fleet;
 
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.benchmarks.keys.HazelcastMap;
 import io.distsync.benchmarks.keys.RedissonMap;
 import io.distsync.benchmarks.keys.ScriptMap;
@@ -101,7 +102,16 @@ public final class RedisFleets {
                 mode.compare(MapWorkloads.singleThread(), 1, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.hotKey(), 3, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, peers),
-                mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers));
+                mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers),
+                mode.compare(
+                        MapWorkloads.putAll(),
+                        1,
+                        fleet -> services(fleet)
+                                .get()
+                                .map(Topic.of("table", String.class))
+                                .asMap(),
+                        "Redisson, `RMap.putAll`",
+                        fleet -> fleet.redisson(fleet.startRedis()).getMap("table")));
     }
 
     private static Supplier<SharedMap> maps(Fleet fleet) {

@@ -3,9 +3,12 @@ package io.distsync.internal.read;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import java.util.Collection;
+import org.slf4j.Logger;
 
 /** Recognises an application that opens a handle for each request and never closes it. */
 final class HandleLeaks {
+
+    private static final Logger log = SharedView.log;
 
     /** The check runs at this number of handles and after each doubling, so its cost for each handle is constant. */
     static final int FIRST_CHECK = 10_000;
@@ -28,7 +31,7 @@ final class HandleLeaks {
         if ((duplicates > MAX_DUPLICATES || views.size() > MAX_HANDLES)
                 && limiter.isFirst(LogEvent.HANDLE_LEAKED, topic)) {
             LogEvent.HANDLE_LEAKED
-                    .on(SharedView.log)
+                    .on(log)
                     .log(
                             "Topic '{}' has {} open handles without a listener, and each takes memory until it is closed. Keep one"
                                     + " handle or replica in a field, or close each with try-with-resources",

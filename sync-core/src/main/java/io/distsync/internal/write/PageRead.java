@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A read of entries. It waits for the window of requests, in the {@link CallOrder} of its topic. */
 final class PageRead<T, R> extends ReadOperation<T, Page, R> implements RequestWindow.WaitingCall, CallOrder.Read {
@@ -16,7 +17,16 @@ final class PageRead<T, R> extends ReadOperation<T, Page, R> implements RequestW
     private volatile boolean isInOrder;
 
     PageRead(TopicClient<T> client, Selection selection, Function<Page, R> decoder) {
-        super(client, () -> client.read(selection), decoder);
+        this(client, selection, () -> client.read(selection), decoder);
+    }
+
+    /** Creates a read with a request of its own. It must be blocking, because asynchronous reads can share a plain request. */
+    PageRead(
+            TopicClient<T> client,
+            Selection selection,
+            Supplier<CompletionStage<Page>> request,
+            Function<Page, R> decoder) {
+        super(client, request, decoder);
         this.selection = selection;
     }
 

@@ -1,0 +1,329 @@
+package io.distsync.internal.service;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.Versioned;
+import io.distsync.backend.Check;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Selection;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.backend.LeaseChoice;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.SwapResult;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.context.UndecodableValues;
+import io.distsync.internal.value.Mutability;
+import io.distsync.internal.write.TopicCalls;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link io.distsync.SyncMap#asMap()}. Each call asks the store. */
+public final class StoreMap<V> extends AbstractMap<String, V> implements StoreViews.Source<V> {
+
+    /** A loader that is running. Other callers of this node wait for it. */
+    private record Load(Thread thread, CompletableFuture<Void> ended) {}
+
+    private final Supplier<TopicCalls<V>> calls;
+    private final TopicFormat<V> format;
+    private final ServiceContext context;
+    private final LeaseChoice leaseOfPut;
+    private final LeaseChoice leaseOfUpdate;
+    private final CopyWatch<V> copies;
+    private final StoreViews<V> views = new StoreViews<>(this);
+    private final Map<String, Load> loads = new ConcurrentHashMap<>();
+    private final AtomicLong endedLoads = new AtomicLong();
+
+    @SuppressWarnings("ThreadLocalUsage") // Each map has its own keys.
+    private final ThreadLocal<@Nullable String> lastWrittenKey = new ThreadLocal<>();
+
+    /**
+     * Creates a map without I/O.
+     *
+     * @param calls throws if the map is closed
+     * @param lease applies to each write. Without it, a put removes the lease, and other writes keep it
+     */
+    public StoreMap(TopicRuntime<V> runtime, Supplier<TopicCalls<V>> calls, @Nullable LeaseChoice lease) {
+        this.calls = calls;
+        this.format = runtime.format();
+        this.context = runtime.context();
+        this.leaseOfPut = lease == null ? LeaseChoice.NONE : lease;
+        this.leaseOfUpdate = lease == null ? LeaseChoice.KEEP : lease;
+        this.copies = new CopyWatch<>(format, context.logLimiter());
+    }
+
+    // --- reads ------------------------------------------------------------------------------------------------------
+
+    @Override
+    public @Nullable V get(Object key) {
+        Payload stored = payloadOf(key);
+        return stored == null ? null : read((String) key, stored);
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return payloadOf(key) != null;
+    }
+
+    private @Nullable Payload payloadOf(Object key) {
+        return requireNonNull(key, "key") instanceof String text ? calls.get().payloadOf(Limits.checkKey(text)) : null;
+    }
+
+    @Override
+    public boolean containsValue(Object value) {
+        requireNonNull(value, "value");
+        for (var stored = storedEntries(); stored.hasNext(); ) {
+            if (matches(stored.next().payload(), value)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public int size() {
+        return (int) Math.min(calls.get().count(), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return !calls.get().entries(1).hasNext();
+    }
+
+    // --- writes of given values -------------------------------------------------------------------------------------
+
+    @Override
+    public @Nullable V put(String key, V value) {
+        return replaced(key, write(key, null, value, leaseOfPut));
+    }
+
+    @Override
+    public @Nullable V putIfAbsent(String key, V value) {
+        Payload stored = write(key, Objects::isNull, value, leaseOfPut).previous();
+        return stored == null ? null : read(key, stored);
+    }
+
+    /** The condition decodes the value, because a result of {@code null} must mean that nothing was written. */
+    @Override
+    public @Nullable V replace(String key, V value) {
+        return replaced(
+                key, write(key, stored -> stored != null && stored.value(format) != null, value, leaseOfUpdate));
+    }
+
+    @Override
+    public boolean replace(String key, V expected, V value) {
+        requireNonNull(expected, "expected");
+        return write(key, stored -> matches(stored, expected), value, leaseOfUpdate)
+                .isApplied();
+    }
+
+    @Override
+    public @Nullable V remove(Object key) {
+        return requireNonNull(key, "key") instanceof String text
+                ? replaced(text, calls.get().swap(Limits.checkKey(text), null, null, leaseOfPut))
+                : null;
+    }
+
+    @Override
+    public boolean remove(Object key, @Nullable Object expected) {
+        return requireNonNull(key, "key") instanceof String text
+                && calls.get()
+                        .swap(Limits.checkKey(text), stored -> matches(stored, expected), null, leaseOfPut)
+                        .isApplied();
+    }
+
+    private SwapResult write(String key, @Nullable Predicate<@Nullable Payload> condition, V value, LeaseChoice lease) {
+        Payload payload = format.payload(requireNonNull(value, "value"), null);
+        SwapResult result = calls.get().swap(Limits.checkKey(key), condition, payload, lease);
+        if (result.isApplied()) {
+            lastWrittenKey.set(key);
+            copies.remember(key, payload, value);
+        }
+        return result;
+    }
+
+    /** The write has been applied, so a value that cannot be decoded is only reported. */
+    private @Nullable V replaced(String key, SwapResult result) {
+        Payload previous = result.previous();
+        try {
+            return previous == null ? null : previous.value(format);
+        } catch (RuntimeException e) {
+            var reason = new UndecodableStateException(String.valueOf(e.getMessage()), e);
+            var unused =
+                    UndecodableValues.report(context, format, key, result.previousVersion(), reason, Runnable::run);
+            return null;
+        }
+    }
+
+    @Override
+    public void putAll(Map<? extends String, ? extends V> entries) {
+        calls.get().putAll(entries, leaseOfPut);
+    }
+
+    @Override
+    public void clear() {
+        calls.get().replaceContents(Map.of());
+    }
+
+    // --- writes with a function -------------------------------------------------------------------------------------
+
+    @Override
+    public @Nullable V compute(
+            String key, BiFunction<? super String, ? super @Nullable V, ? extends @Nullable V> function) {
+        requireNonNull(function, "function");
+        Optional<Versioned<V>> result = calls.get()
+                .compute(
+                        Limits.checkKey(key),
+                        stored -> Optional.ofNullable(function.apply(key, stored.orElse(null))),
+                        leaseOfUpdate);
+        lastWrittenKey.set(key);
+        return result.map(Versioned::value).orElse(null);
+    }
+
+    @Override
+    public @Nullable V computeIfPresent(
+            String key, BiFunction<? super String, ? super V, ? extends @Nullable V> function) {
+        requireNonNull(function, "function");
+        return compute(key, (same, stored) -> stored == null ? null : function.apply(key, stored));
+    }
+
+    @Override
+    public @Nullable V merge(String key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        requireNonNull(function, "function");
+        // An attempt that changes the given value must leave no trace in the next one.
+        Supplier<V> given =
+                Mutability.isImmutable(requireNonNull(value, "value")) ? () -> value : format.copiesOf(value);
+        return compute(key, (same, stored) -> stored == null ? value : function.apply(stored, given.get()));
+    }
+
+    @Override
+    public void replaceAll(BiFunction<? super String, ? super V, ? extends V> function) {
+        requireNonNull(function, "function");
+        for (String key : keySet()) {
+            computeIfPresent(
+                    key, (same, stored) -> requireNonNull(function.apply(key, stored), "the function returned null"));
+        }
+    }
+
+    /** Runs the loader on the calling thread and outside the pipeline, so that it neither repeats nor delays other keys. */
+    @Override
+    public @Nullable V computeIfAbsent(String key, Function<? super String, ? extends @Nullable V> loader) {
+        requireNonNull(loader, "loader");
+        while (true) {
+            long endedBefore = endedLoads.get();
+            V stored = get(key);
+            if (stored != null) {
+                return stored;
+            }
+            Load own = new Load(Thread.currentThread(), new CompletableFuture<>());
+            Load other = loads.putIfAbsent(key, own);
+            if (other == null) {
+                try {
+                    stored = endedLoads.get() == endedBefore ? null : get(key);
+                    return stored == null ? load(key, loader) : stored;
+                } finally {
+                    endedLoads.incrementAndGet();
+                    loads.remove(key);
+                    own.ended().complete(null);
+                }
+            } else if (other.thread() == own.thread()) {
+                throw new IllegalStateException("a loader of map '" + format.givenName() + "' loads its own key");
+            }
+            other.ended().join();
+        }
+    }
+
+    private @Nullable V load(String key, Function<? super String, ? extends @Nullable V> loader) {
+        V loaded = loader.apply(key);
+        if (loaded == null) {
+            return null;
+        }
+        copies.onLoaded(key, loaded);
+        return Objects.requireNonNullElse(putIfAbsent(key, loaded), loaded);
+    }
+
+    // --- views ------------------------------------------------------------------------------------------------------
+
+    @Override
+    public Set<String> keySet() {
+        return views.keys;
+    }
+
+    @Override
+    public Collection<V> values() {
+        return views.values;
+    }
+
+    @Override
+    public Set<Map.Entry<String, V>> entrySet() {
+        return views.entries;
+    }
+
+    @Override
+    public Iterator<io.distsync.backend.Entry> storedEntries() {
+        return calls.get().entries(Limits.MAX_PAGE);
+    }
+
+    @Override
+    public V read(String key, Payload stored) {
+        return copies.read(key, stored);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The test of the class precedes the cast.
+    public boolean matches(@Nullable Payload stored, @Nullable Object other) {
+        if (stored == null || other == null) {
+            return false;
+        }
+        V value = stored.value(format);
+        return other.equals(value)
+                || ((format.accepts(other) || value.getClass().isInstance(other))
+                        && format.hasContent(stored, (V) other));
+    }
+
+    @Override
+    public boolean hasEquals(Payload stored) {
+        V value = stored.value(format);
+        return value.equals(format.decodedCopy(value));
+    }
+
+    @Override
+    public boolean hasEntry(String key, Object value) {
+        return matches(payloadOf(key), value);
+    }
+
+    @Override
+    public @Nullable String takeLastWrittenKey() {
+        String key = lastWrittenKey.get();
+        lastWrittenKey.remove();
+        return key;
+    }
+
+    @Override
+    public boolean delete(String key, @Nullable Version expected) {
+        return expected == null
+                ? calls.get().delete(Limits.checkKey(key))
+                : calls.get()
+                        .commit(
+                                List.of(Check.versionIs(key, expected)),
+                                List.of(Mutation.delete(key)),
+                                Selection.none())
+                        .isCommitted();
+    }
+}

@@ -1,0 +1,268 @@
+package io.distsync.internal.service;
+
+import io.distsync.backend.Entry;
+import io.distsync.backend.Payload;
+import io.distsync.version.Version;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The keys, values and entries of a {@link StoreMap}. They never assume a size, because other nodes write. */
+final class StoreViews<V> {
+
+    /** The map, with the operations that its views need beyond its interface. */
+    interface Source<V> extends ConcurrentMap<String, V> {
+
+        Iterator<io.distsync.backend.Entry> storedEntries();
+
+        /** Decodes a value for the application. */
+        V read(String key, Payload stored);
+
+        /** Returns whether the stored value equals the object, or has the same fields. */
+        boolean matches(@Nullable Payload stored, @Nullable Object other);
+
+        /** Returns whether two copies of the value are equal. */
+        boolean hasEquals(Payload stored);
+
+        boolean hasEntry(String key, Object value);
+
+        /** Returns the key of the calling thread's last write since the previous call. */
+        @Nullable
+        String takeLastWrittenKey();
+
+        /** Removes an entry, and returns whether it existed. With a version, the entry must still have it. */
+        boolean delete(String key, @Nullable Version expected);
+    }
+
+    final Set<String> keys = new Keys();
+    final Collection<V> values = new Values();
+    final Set<Map.Entry<String, V>> entries = new Entries();
+
+    private final Source<V> map;
+
+    StoreViews(Source<V> map) {
+        this.map = map;
+    }
+
+    private abstract class View<E> extends AbstractCollection<E> {
+
+        abstract E elementOf(Entry stored);
+
+        /** Returns whether an object stands for the element of an entry. */
+        abstract boolean matches(Entry stored, @Nullable Object element);
+
+        /** Returns whether the elements show values, so that a removal must not hit a later one. */
+        boolean hasValues() {
+            return true;
+        }
+
+        @Override
+        public int size() {
+            return map.size();
+        }
+
+        @Override
+        public boolean isEmpty() {
+            return map.isEmpty();
+        }
+
+        @Override
+        public void clear() {
+            map.clear();
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return new Cursor();
+        }
+
+        @Override
+        public Spliterator<E> spliterator() {
+            return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.CONCURRENT | Spliterator.NONNULL);
+        }
+
+        @Override
+        public Object[] toArray() {
+            return stream().toArray();
+        }
+
+        @Override
+        public boolean removeIf(Predicate<? super E> filter) {
+            Objects.requireNonNull(filter, "filter");
+            return removeWhere(stored -> filter.test(elementOf(stored)), true);
+        }
+
+        @Override
+        public boolean removeAll(Collection<?> others) {
+            return !others.isEmpty() && removeWhere(stored -> isIn(stored, others), true);
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> others) {
+            Objects.requireNonNull(others, "others");
+            return removeWhere(stored -> !isIn(stored, others), true);
+        }
+
+        private boolean isIn(Entry stored, Collection<?> others) {
+            return hasValues() && !map.hasEquals(stored.payload())
+                    ? others.stream().anyMatch(other -> matches(stored, other))
+                    : others.contains(elementOf(stored));
+        }
+
+        final boolean removeWhere(Predicate<Entry> filter, boolean all) {
+            boolean removed = false;
+            for (Cursor cursor = new Cursor(); (all || !removed) && cursor.hasNext(); ) {
+                removed |= filter.test(cursor.advance()) && cursor.tryRemove();
+            }
+            return removed;
+        }
+
+        private final class Cursor implements Iterator<E> {
+
+            private final Iterator<Entry> stored = map.storedEntries();
+            private @Nullable Entry current;
+
+            @Override
+            public boolean hasNext() {
+                return stored.hasNext();
+            }
+
+            @Override
+            public E next() {
+                return elementOf(advance());
+            }
+
+            Entry advance() {
+                var unused = map.takeLastWrittenKey();
+                current = stored.next();
+                return current;
+            }
+
+            @Override
+            public void remove() {
+                var unused = tryRemove();
+            }
+
+            boolean tryRemove() {
+                Entry seen = current;
+                if (seen == null) {
+                    throw new IllegalStateException("remove() must follow next()");
+                }
+                current = null;
+                boolean isConditional = hasValues() && !seen.key().equals(map.takeLastWrittenKey());
+                return map.delete(seen.key(), isConditional ? seen.version() : null);
+            }
+        }
+    }
+
+    private abstract class SetView<E> extends View<E> implements Set<E> {
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other == this
+                    || (other instanceof Set<?> set
+                            && set.size() == size()
+                            && set.stream().allMatch(each -> each != null && contains(each)));
+        }
+
+        @Override
+        public int hashCode() {
+            return stream().mapToInt(Object::hashCode).sum();
+        }
+    }
+
+    private final class Keys extends SetView<String> {
+
+        @Override
+        String elementOf(Entry stored) {
+            return stored.key();
+        }
+
+        @Override
+        boolean matches(Entry stored, @Nullable Object element) {
+            return stored.key().equals(element);
+        }
+
+        @Override
+        boolean hasValues() {
+            return false;
+        }
+
+        @Override
+        public boolean contains(Object key) {
+            return map.containsKey(key);
+        }
+
+        @Override
+        public boolean remove(Object key) {
+            return key instanceof String text && map.delete(text, null);
+        }
+    }
+
+    private final class Values extends View<V> {
+
+        @Override
+        V elementOf(Entry stored) {
+            return map.read(stored.key(), stored.payload());
+        }
+
+        @Override
+        boolean matches(Entry stored, @Nullable Object element) {
+            return map.matches(stored.payload(), element);
+        }
+
+        @Override
+        public boolean contains(Object value) {
+            return map.containsValue(value);
+        }
+
+        @Override
+        public boolean remove(Object value) {
+            return removeWhere(stored -> matches(stored, value), false);
+        }
+    }
+
+    private final class Entries extends SetView<Map.Entry<String, V>> {
+
+        @Override
+        Map.Entry<String, V> elementOf(Entry stored) {
+            return new AbstractMap.SimpleEntry<>(stored.key(), map.read(stored.key(), stored.payload())) {
+                @Override
+                public V setValue(V value) {
+                    map.put(getKey(), value);
+                    return super.setValue(value);
+                }
+            };
+        }
+
+        @Override
+        boolean matches(Entry stored, @Nullable Object element) {
+            return element instanceof Map.Entry<?, ?> entry
+                    && stored.key().equals(entry.getKey())
+                    && map.matches(stored.payload(), entry.getValue());
+        }
+
+        @Override
+        public boolean contains(Object element) {
+            return element instanceof Map.Entry<?, ?> entry
+                    && entry.getKey() instanceof String key
+                    && map.hasEntry(key, entry.getValue());
+        }
+
+        @Override
+        public boolean remove(Object element) {
+            return element instanceof Map.Entry<?, ?> entry
+                    && entry.getKey() instanceof String key
+                    && map.remove(key, entry.getValue());
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.distsync.modes;
+
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
+import com.google.common.collect.testing.TestStringMapGenerator;
+import com.google.common.collect.testing.features.CollectionFeature;
+import com.google.common.collect.testing.features.CollectionSize;
+import com.google.common.collect.testing.features.MapFeature;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.sample.SampleApplication;
+import io.distsync.testsupport.tier.EssentialTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import junit.framework.TestFailure;
+import junit.framework.TestResult;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Runs the tests that Guava generates for a {@code ConcurrentMap} on {@code SyncMap.asMap()} in each mode. */
+class ConcurrentMapContractTest {
+
+    @Test
+    @EssentialTest
+    void localMode() {
+        try (SyncService service = SyncService.local()) {
+            assertContract(service);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @ServerTest
+    void sharedMode(Store.Mode mode, @TempDir Path directory) throws IOException {
+        try (Store store = new Store(mode, directory);
+                ConfigurableApplicationContext node = new SpringApplicationBuilder(SampleApplication.class)
+                        .web(WebApplicationType.NONE)
+                        .properties("sync.timeout=" + BOUND)
+                        .run(store.arguments("a").toArray(String[]::new))) {
+            SyncService service = node.getBean(SyncService.class);
+            assertThat(service.backend().info().serializes()).isTrue();
+            assertContract(service);
+        }
+    }
+
+    private static void assertContract(SyncService service) {
+        SyncMap<String> map = service.map(Topic.of("contract", String.class));
+        TestResult result = new TestResult();
+
+        ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
+                    @Override
+                    protected Map<String, String> create(Map.Entry<String, String>[] entries) {
+                        Map<String, String> table = new HashMap<>();
+                        Stream.of(entries).forEach(entry -> table.put(entry.getKey(), entry.getValue()));
+                        map.replaceContents(table);
+                        return map.asMap();
+                    }
+                })
+                .named("asMap")
+                .withFeatures(
+                        MapFeature.GENERAL_PURPOSE, CollectionFeature.SUPPORTS_ITERATOR_REMOVE, CollectionSize.ANY)
+                .createTestSuite()
+                .run(result);
+
+        assertThat(Collections.list(result.errors()))
+                .extracting(TestFailure::trace)
+                .isEmpty();
+        assertThat(Collections.list(result.failures()))
+                .extracting(TestFailure::trace)
+                .isEmpty();
+        assertThat(result.runCount()).isGreaterThanOrEqualTo(932);
+    }
+}

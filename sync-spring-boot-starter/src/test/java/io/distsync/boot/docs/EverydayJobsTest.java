@@ -1,0 +1,181 @@
+package io.distsync.boot.docs;
+
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.DistributedSync;
+import io.distsync.LeaseOptions;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.internal.backend.SimulatedConnection;
+import io.distsync.lock.SyncLocks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.integration.metadata.SimpleMetadataStore;
+import org.springframework.integration.selector.MetadataStoreSelector;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.messaging.support.GenericMessage;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Runs the examples in docs/state/concurrent-map.md on two nodes. */
+class EverydayJobsTest {
+
+    private static final Topic<Integer> PRICES = Topic.of("prices", Integer.class);
+
+    private final LocalSyncBackend store = LocalSyncBackend.create();
+    private final SyncService service = connect();
+    private final SyncService other = connect();
+
+    private SyncService connect() {
+        return SyncService.builder(new SimulatedConnection(store, Duration.ofMillis(1)))
+                .timeout(BOUND)
+                .build();
+    }
+
+    @AfterEach
+    void close() {
+        for (SyncService node : List.of(service, other)) {
+            node.close();
+            node.backend().close();
+        }
+        store.close();
+    }
+
+    @Test
+    void concurrentMap() {
+        other.map(Topic.of("visits", Long.class)).put("/home", 1L);
+
+        ConcurrentMap<String, Long> visits =
+                service.map(Topic.of("visits", Long.class)).asMap();
+        visits.merge("/home", 1L, Long::sum);
+
+        assertThat(visits).isEqualTo(Map.of("/home", 2L));
+    }
+
+    @Test
+    void metadataStoresOfSpringIntegrationAcceptEachMessageOnce() {
+        List<MetadataStoreSelector> receivers = Stream.of(service, other)
+                .map(node -> new SimpleMetadataStore(
+                        node.map(Topic.of("metadata", String.class)).asMap()))
+                .map(metadata -> new MetadataStoreSelector(
+                        message -> message.getPayload().toString(), metadata))
+                .toList();
+
+        List<Integer> accepted = receivers.parallelStream()
+                .flatMap(receiver ->
+                        IntStream.range(0, 50).boxed().filter(id -> receiver.accept(new GenericMessage<>(id))))
+                .toList();
+
+        assertThat(accepted).hasSize(50).doesNotHaveDuplicates();
+    }
+
+    record PricesChanged() {}
+
+    interface PriceTable {
+        Map<String, Integer> findAll();
+    }
+
+    static class PriceLoader {
+
+        private final SyncMap<Integer> prices;
+        private final SyncLocks locks;
+        private final PriceTable table;
+
+        PriceLoader(SyncService service, SyncLocks locks, PriceTable table) {
+            this.prices = service.map(PRICES);
+            this.locks = locks;
+            this.table = table;
+        }
+
+        @TransactionalEventListener(
+                classes = {ContextRefreshedEvent.class, PricesChanged.class},
+                fallbackExecution = true)
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        public void reload() {
+            locks.runWithLock("prices", Duration.ofMinutes(1), grant -> prices.replaceContents(table.findAll()));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement
+    static class Transactions {}
+
+    @Test
+    void tableReachesEveryNodeAtTheStartAndAfterEachCommit() {
+        EmbeddedDatabase database = new EmbeddedDatabaseBuilder()
+                .setType(EmbeddedDatabaseType.H2)
+                .generateUniqueName(true)
+                .build();
+        JdbcTemplate sql = new JdbcTemplate(database);
+        sql.execute("CREATE TABLE price AS SELECT 'tea' AS name, 3 AS cents");
+        PriceTable table = () ->
+                sql.query("SELECT * FROM price", (row, number) -> Map.entry(row.getString(1), row.getInt(2))).stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        PlatformTransactionManager transactions = new DataSourceTransactionManager(database);
+        Map<String, Integer> seen = other.map(PRICES).asMap();
+
+        new ApplicationContextRunner()
+                .withUserConfiguration(Transactions.class, PriceLoader.class)
+                .withBean(SyncService.class, () -> service)
+                .withBean(SyncLocks.class, () -> SyncLocks.using(service))
+                .withBean(PriceTable.class, () -> table)
+                .withBean(PlatformTransactionManager.class, () -> transactions)
+                .run(context -> new TransactionTemplate(transactions).executeWithoutResult(status -> {
+                    sql.update("UPDATE price SET cents = 4");
+                    context.publishEvent(new PricesChanged());
+                    assertThat(seen).isEqualTo(Map.of("tea", 3));
+                }));
+
+        database.shutdown();
+        assertThat(seen).isEqualTo(Map.of("tea", 4));
+    }
+
+    @Test
+    void revokedToken() {
+        String tokenId = "token";
+
+        ConcurrentMap<String, Boolean> revoked =
+                service.map(Topic.of("revoked", Boolean.class)).asMap(LeaseOptions.ttl(Duration.ofHours(1)));
+        revoked.put(tokenId, true);
+        boolean isValid = !revoked.containsKey(tokenId);
+
+        assertThat(isValid).isFalse();
+        assertThat(other.map(Topic.of("revoked", Boolean.class)).get(tokenId)).isPresent();
+    }
+
+    @Test
+    void waitForAJob() throws InterruptedException {
+        Topic<String> topic = Topic.of("jobs", String.class);
+        var written = other.map(topic).putAsync("export", "done");
+
+        assertThat(awaitJob(service.map(topic), "export")).isTrue();
+        assertThat(written).succeedsWithin(BOUND);
+    }
+
+    private static boolean awaitJob(SyncMap<String> jobs, String id) throws InterruptedException {
+        try (DistributedSync<String> job = jobs.sync(id)) {
+            return job.waitUntil("done"::equals, Duration.ofMinutes(1));
+        }
+    }
+}

@@ -1,0 +1,282 @@
+package io.distsync;
+
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.backend.Change;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.prerequisite.Needs;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Tests {@link SyncMap#asMap()} where values are copies and other nodes write, and the writes of whole maps. */
+abstract class ConcurrentMapConformance {
+
+    private static final Duration TTL = Duration.ofMinutes(10);
+
+    abstract Nodes nodes();
+
+    /** A bean without {@code equals}. */
+    static final class Basket {
+        public List<String> items = new ArrayList<>();
+
+        static Basket of(String item) {
+            return new Basket().add(List.of(item));
+        }
+
+        Basket add(List<String> more) {
+            items.addAll(more);
+            return this;
+        }
+    }
+
+    @Test
+    @DisplayName("S45: a value without equals matches its copy")
+    void copiesMatch() {
+        ConcurrentMap<String, Basket> map = open(Basket.class).asMap();
+        Stream.of("a", "b", "c", "d", "e", "f").forEach(key -> map.put(key, Basket.of(key)));
+
+        assertThat(map.remove("a", map.get("b"))).isFalse();
+        assertThat(map.remove("a", "another type")).isFalse();
+        assertThat(map.remove("a", map.get("a"))).isTrue();
+        assertThat(map.containsValue(map.get("b"))).isTrue();
+        assertThat(map.values().remove(map.get("b"))).isTrue();
+        assertThat(map.values().retainAll(List.copyOf(map.values()))).isFalse();
+        assertThat(map.entrySet().retainAll(Set.copyOf(map.entrySet()))).isFalse();
+        assertThat(map.values().removeAll(Set.of(Basket.of("c")))).isTrue();
+        assertThat(map.entrySet().removeAll(Set.of(Map.entry("d", Basket.of("d")))))
+                .isTrue();
+        assertThat(map.replace("e", Basket.of("e"), Basket.of("new"))).isTrue();
+        map.replaceAll((key, basket) -> basket.add(List.of("gift")));
+
+        assertThat(map.values().stream().map(basket -> basket.items))
+                .containsExactly(List.of("new", "gift"), List.of("f", "gift"));
+    }
+
+    @Test
+    @DisplayName("S45: an iteration removes no value that it has not seen, and tolerates new entries")
+    void iterationBesideAnotherNode() {
+        SyncMap<String> stored = open(String.class);
+        ConcurrentMap<String, String> map = stored.asMap();
+        Runnable renew = () -> nodes().rival(stored.topic(), "a", "renewed");
+        map.put("a", "expired");
+
+        assertThat(map.values().removeIf(value -> {
+                    renew.run();
+                    return value.equals("expired");
+                }))
+                .isFalse();
+        Iterator<Map.Entry<String, String>> entries = map.entrySet().iterator();
+        entries.next();
+        renew.run();
+        entries.remove();
+        assertThat(map.get("a")).isEqualTo("renewed");
+
+        entries = map.entrySet().iterator();
+        map.put(entries.next().getKey(), "own write");
+        entries.remove();
+        assertThat(map.isEmpty()).isTrue();
+
+        map.putAll(table(1_001, "old"));
+        assertThat(map.keySet().stream()
+                        .map(key -> key.equals("key0") ? String.valueOf(map.put("later", "new")) : key)
+                        .toList()
+                        .size())
+                .isEqualTo(1_002);
+    }
+
+    @Test
+    @DisplayName("S45: nodes that merge and swap lose no value")
+    @Representative
+    void concurrentWrites() {
+        Topic<Integer> topic = Topic.of(nodes().newName(), Integer.class);
+        var maps = List.of(
+                nodes().open().map(topic).asMap(), nodes().open().map(topic).asMap());
+        Queue<Integer> swapped = new ConcurrentLinkedQueue<>();
+        maps.get(0).put("swapped", -1);
+
+        Together.run(4, thread -> {
+            for (int i = 0; i < 10; i++) {
+                maps.get(thread % 2).merge("sum", 1, Integer::sum);
+                swapped.add(maps.get(thread % 2).put("swapped", 10 * thread + i));
+            }
+        });
+
+        assertThat(maps.get(0).get("sum")).isEqualTo(40);
+        assertThat(swapped).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @DisplayName("S45: each attempt of a merge receives the value as the caller has passed it")
+    void mergeThatChangesItsArgument() {
+        SyncMap<Basket> map = open(Basket.class);
+        map.put("a", Basket.of("outdated"));
+        nodes().rival(map.topic(), "a", Basket.of("stored"));
+
+        Basket merged = map.asMap().merge("a", Basket.of("given"), (stored, given) -> given.add(stored.items));
+
+        assertThat(merged.items).containsExactly("given", "stored");
+    }
+
+    @Test
+    @DisplayName("S45: a loader runs once, delays no other key, and yields to the value of another node")
+    void slowLoader() {
+        SyncMap<String> stored = open(String.class);
+        ConcurrentMap<String, String> map = stored.asMap();
+        Gate gate = nodes().gate();
+        AtomicInteger loads = new AtomicInteger();
+        Callable<String> load = () -> map.computeIfAbsent("slow", key -> {
+            loads.incrementAndGet();
+            gate.pass();
+            return "loaded";
+        });
+        var first = Together.start("first", load);
+        gate.awaitArrival();
+        var second = Together.start("second", load);
+
+        assertThat(map.computeIfAbsent("other", key -> map.computeIfAbsent("nested", same -> "quick")))
+                .isEqualTo("quick");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> map.computeIfAbsent("own", key -> map.computeIfAbsent(key, same -> "")));
+        nodes().rival(stored.topic(), "slow", "theirs");
+        gate.open();
+
+        assertThat(List.of(first.result(), second.result())).containsOnly("theirs");
+        assertThat(loads).hasValue(1);
+    }
+
+    @Test
+    @DisplayName("S45: each write applies the lease, unless its condition fails")
+    @Needs(STORE_TIME)
+    void leases() {
+        SyncMap<String> stored = open(String.class);
+        ConcurrentMap<String, String> leased = stored.asMap(LeaseOptions.ttl(TTL));
+        stored.putAll(Map.of("kept", "old", "replaced", "old", "swapped", "old"));
+
+        leased.putIfAbsent("kept", "new");
+        leased.computeIfAbsent("kept", key -> "new");
+        leased.replace("kept", "other", "new");
+        leased.remove("kept", "other");
+        stored.asMap(LeaseOptions.ttlOnCreate(TTL)).putAll(Map.of("kept", "old", "created", "new"));
+        leased.replace("replaced", "new");
+        leased.replace("swapped", "old", "old");
+        leased.putIfAbsent("added", "new");
+        leased.computeIfAbsent("loaded", key -> "new");
+        leased.merge("merged", "new", String::concat);
+        leased.putAll(table(300, "new"));
+        leased.put("freed", "new");
+        stored.asMap().put("freed", "old");
+        stored.asMap().replace("added", "still leased");
+        assertThat(leased.size()).isEqualTo(308);
+        nodes().advance(TTL.plusSeconds(1));
+
+        eventually().untilAsserted(() -> assertThat(leased).isEqualTo(Map.of("kept", "old", "freed", "old")));
+    }
+
+    @Test
+    @DisplayName("S46: putAll and an iteration accept more values than fit into a commit or a page")
+    void largeValues() {
+        SyncMap<String> map = open(String.class);
+        Map<String, String> table = table(300, "x".repeat(10_000));
+
+        map.putAll(table);
+
+        assertThat(new HashMap<>(map.asMap()).equals(table)).isTrue();
+        map.clear();
+        assertThat(map.asMap().size()).isZero();
+    }
+
+    @Test
+    @DisplayName("S46: replaceContents writes only the differences, and repairs undecodable entries")
+    @Representative
+    void replaceContents() {
+        SyncMap<Basket> map = open(Basket.class);
+        Basket old = Basket.of("old");
+        map.putAll(Map.of("same", old, "changed", old, "removed", old, "", old));
+        map.put("leased", old, LeaseOptions.ttl(TTL));
+        nodes().storeBytes(map.topic(), "broken", new byte[] {'{'});
+        Version before = nodes().storeBytes(map.topic(), "repaired", new byte[] {'{'});
+        Map<String, Basket> table =
+                Map.of("same", old, "changed", Basket.of("new"), "added", old, "repaired", old, "leased", old);
+
+        map.replaceContents(table);
+        map.replaceContents(table);
+
+        assertThat(new HashMap<>(map.asMap())).usingRecursiveComparison().isEqualTo(table);
+        assertThat(nodes().log(map.topic()))
+                .filteredOn(change -> change.version().isNewerThan(before))
+                .extracting(Change::key)
+                .containsExactlyInAnyOrder("", "added", "broken", "changed", "leased", "removed", "repaired");
+    }
+
+    @Test
+    @DisplayName("S45: an undecodable entry counts and fails its reads, and put and remove repair it")
+    void undecodableEntry() {
+        SyncMap<Basket> stored = open(Basket.class);
+        ConcurrentMap<String, Basket> map = stored.asMap();
+        Stream.of("a", "b").forEach(key -> nodes().storeBytes(stored.topic(), key, new byte[] {'{'}));
+
+        assertThat(map.keySet()).containsExactly("a", "b");
+        assertThatThrownBy(() -> List.copyOf(map.values())).isInstanceOf(UndecodableStateException.class);
+        assertThatThrownBy(() -> map.putIfAbsent("a", new Basket())).isInstanceOf(UndecodableStateException.class);
+        assertThatThrownBy(() -> map.replace("a", new Basket())).isInstanceOf(UndecodableStateException.class);
+        map.put("a", new Basket());
+        map.remove("b");
+
+        assertThat(List.copyOf(map.values())).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("S46: a bad key or value fails before the first write")
+    void badRow() {
+        SyncMap<String> map = open(String.class);
+        Map<String, String> badKey = table(300, "good");
+        badKey.put("x".repeat(1_025), "good");
+        Map<String, String> badValue = table(300, "good");
+        badValue.put("last", null);
+
+        for (Consumer<Map<String, String>> write :
+                List.<Consumer<Map<String, String>>>of(map::putAll, map::replaceContents)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> write.accept(badKey))
+                    .withMessageContaining("1024");
+            assertThatNullPointerException()
+                    .isThrownBy(() -> write.accept(badValue))
+                    .withMessageContaining("'last'");
+        }
+
+        assertThat(nodes().head(map.topic()).revision()).isZero();
+    }
+
+    private <V> SyncMap<V> open(Class<V> type) {
+        return nodes().open().map(Topic.of(nodes().newName(), type));
+    }
+
+    private static Map<String, String> table(int rows, String value) {
+        Map<String, String> table = new LinkedHashMap<>();
+        IntStream.range(0, rows).forEach(row -> table.put("key" + row, value));
+        return table;
+    }
+}
