@@ -112,7 +112,7 @@ record TopicEditor(StoreAccess store, Action action) {
     }
 
     void edit(ValueRules rules) {
-        String text = action.argument(VALUE);
+        String text = rules.withinLimit(action.argument(VALUE));
         Entry entry = expectedEntry();
         byte[] bytes =
                 rules.replacement(text, Objects.requireNonNullElse(StoredValues.bytesOf(entry.payload()), new byte[0]));
@@ -128,7 +128,7 @@ record TopicEditor(StoreAccess store, Action action) {
                     "'create' takes the new key as its target, 'set' takes no target, and both expect '" + ABSENT
                             + "'");
         }
-        insert(rules.replacement(action.argument(VALUE), new byte[0]), rules);
+        insert(rules.replacement(rules.withinLimit(action.argument(VALUE)), new byte[0]), rules);
     }
 
     /** Writes the bytes of an earlier change again. */

@@ -296,6 +296,9 @@ public final class TopicInventory implements ResourceKind {
     }
 
     private ValueRules rulesOf(String topic) {
-        return new ValueRules(service.codec(), definitionOf(topic).orElse(null));
+        return new ValueRules(
+                service.codec(),
+                definitionOf(topic).orElse(null),
+                service.backend().info().maxPayloadBytes());
     }
 }

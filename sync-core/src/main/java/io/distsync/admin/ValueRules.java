@@ -33,11 +33,13 @@ final class ValueRules {
     private static final int MAX_NAMED_PROPERTIES = 10;
 
     private final boolean isJson;
+    private final int maxBytes;
     private final @Nullable Topic<?> topic;
     private final @Nullable PayloadFormat<Object> format;
 
     /** @param topic the definition of the topic, or {@code null} if this node does not know its type */
-    ValueRules(Codec codec, @Nullable Topic<?> topic) {
+    ValueRules(Codec codec, @Nullable Topic<?> topic, int maxBytes) {
+        this.maxBytes = maxBytes;
         this.isJson = codec instanceof JacksonCodec;
         this.topic = topic;
         this.format = topic == null ? null : codec.format(topic.type());
@@ -79,6 +81,19 @@ final class ValueRules {
         } catch (RuntimeException e) {
             return Optional.of(reasonOf(e));
         }
+    }
+
+    /** Refuses a text that cannot fit into a commit, because its checks would take many times its size. Returns the text. */
+    String withinLimit(String text) {
+        int bytes = 0;
+        for (int i = 0; i < text.length(); i += text.startsWith("\\u", i) ? 6 : 1) {
+            bytes += text.charAt(i) > ' ' ? 1 : 0; // The stored form may lack indentation and escapes.
+        }
+        if (bytes > maxBytes) {
+            throw new IllegalArgumentException("the value has at least " + bytes + " bytes, but may have at most "
+                    + maxBytes + " (sync.max-payload-size)");
+        }
+        return text;
     }
 
     /**

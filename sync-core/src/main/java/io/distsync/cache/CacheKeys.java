@@ -10,6 +10,7 @@ import io.distsync.internal.log.LogLimiter;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ final class CacheKeys {
 
     private static final Logger log = LoggerFactory.getLogger(CacheKeys.class);
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
+    private static final Pattern TYPED_NUMBER = Pattern.compile("(Long|Integer)\\((" + NUMBER + ")\\)");
 
     final KeyClasses classes;
 
@@ -59,7 +61,22 @@ final class CacheKeys {
 
     /** Warns if an eviction finds no entry in memory, although the same number is there as a key of another type. */
     void checkEviction(CacheKey evicted, EntryTable<?> table) {
-        Object key = evicted.given();
+        checkEviction(evicted.given(), evicted.address(), table);
+    }
+
+    /** Checks the eviction of another node, which sends only the id of its key. */
+    void checkInvalidation(Address evicted, EntryTable<?> table) {
+        Matcher typed = TYPED_NUMBER.matcher(evicted.id());
+        if (!typed.matches()) {
+            checkEviction(evicted.id(), evicted, table);
+        } else if (typed.group(1).equals("Long")) {
+            checkEviction(Long.valueOf(typed.group(2)), evicted, table);
+        } else {
+            checkEviction((int) Long.parseLong(typed.group(2)), evicted, table);
+        }
+    }
+
+    private void checkEviction(Object key, Address evicted, EntryTable<?> table) {
         if (logLimiter.hasLogged(LogEvent.CACHE_KEY_TYPE_DIFFERS)
                 || !isWholeNumber(key)
                 || table.knownKey(key) != null) {
@@ -70,7 +87,7 @@ final class CacheKeys {
             CacheKey cached = table.knownKey(twin);
             if (cached != null
                     && twin.toString().equals(key.toString())
-                    && !cached.address().equals(evicted.address())
+                    && !cached.address().equals(evicted)
                     && logLimiter.isFirst(LogEvent.CACHE_KEY_TYPE_DIFFERS)) {
                 LogEvent.CACHE_KEY_TYPE_DIFFERS
                         .on(log)

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.distsync.Topic;
 import io.distsync.codec.JacksonCodec;
 import io.distsync.testsupport.tier.SlowTest;
+import io.distsync.version.Limits;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +54,7 @@ class ValueRulesTest {
     }
 
     private static String edit(Class<?> type, String stored, String text) {
-        ValueRules rules = new ValueRules(JacksonCodec.create(), Topic.of("t", type));
+        ValueRules rules = new ValueRules(JacksonCodec.create(), Topic.of("t", type), Limits.DEFAULT_MAX_PAYLOAD_BYTES);
         return new String(
                         rules.replacement(
                                 text.replace('\'', '"'),

@@ -113,7 +113,7 @@ function follow(url, listener, options, contents, apply) {
 
   async function request(/** @type {AbortSignal} */ signal) {
     const all = new Headers(typeof headers === 'function' ? await headers() : headers);
-    all.set('Accept', 'text/event-stream');
+    all.set('Accept', 'text/event-stream, */*;q=0.1'); // An exception handler may write a refusal as JSON.
     if (lastId) all.set('Last-Event-ID', lastId);
     return fetch(url, { headers: all, credentials, signal, cache: 'no-store', redirect: 'manual' });
   }

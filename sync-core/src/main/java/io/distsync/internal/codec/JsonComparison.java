@@ -30,6 +30,9 @@ final class JsonComparison extends ValueComparison {
 
     private final JsonForm<?> form;
 
+    /** Whether an accepted conversion may have changed a text. */
+    boolean mayHaveAlteredText;
+
     JsonComparison(JsonForm<?> form) {
         this.form = form;
     }
@@ -41,6 +44,7 @@ final class JsonComparison extends ValueComparison {
 
     @Override
     boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
+        mayHaveAlteredText |= written instanceof String && read instanceof String;
         if (written == null || read == null) {
             return haveSameJson(written, read); // null and an empty Optional
         }
@@ -84,7 +88,9 @@ final class JsonComparison extends ValueComparison {
         if (form.layout(written.getClass()).isBean()) {
             return compareFields(written, read);
         }
-        boolean matches = written.equals(read) || haveSameJson(written, read) || compareFields(written, read) == null;
+        boolean isEqual = written.equals(read);
+        mayHaveAlteredText |= !isEqual;
+        boolean matches = isEqual || haveSameJson(written, read) || compareFields(written, read) == null;
         return matches ? null : changed(written, read);
     }
 

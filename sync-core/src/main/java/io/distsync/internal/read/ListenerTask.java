@@ -53,6 +53,10 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
 
     void start() {
         ListenerActivity.add(cursor.view.format, context, this);
+        cursor.view.group.listeners.add(this);
+        if (isClosed()) {
+            cursor.view.group.listeners.remove(this);
+        }
         cursor.open();
         wake();
     }
@@ -66,6 +70,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     public final void close() {
         super.close(); // first, because a running step still uses its cursor
         cursor.close();
+        cursor.view.group.listeners.remove(this);
     }
 
     /** Passes an error to the listener. An exception from this method is only logged. */

@@ -11,4 +11,10 @@ class FollowScriptReleaseTest extends FollowScriptTest {
         return "jar:"
                 + RollingDeploymentTest.releasedJar("sync-spring-boot-starter").toUri() + "!/META-INF/resources/";
     }
+
+    /** That script accepts no JSON, so it receives status 500 and tries again. */
+    @Override
+    String statusAfterDenialAsJson() {
+        return "OFFLINE";
+    }
 }

@@ -31,6 +31,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
@@ -78,6 +79,16 @@ class FollowScriptTest {
         @GetMapping("/notes")
         SyncStream<String> notes() {
             return SyncStream.of(notes);
+        }
+
+        @GetMapping("/private")
+        SyncStream<String> refused() {
+            throw new SecurityException("not logged in");
+        }
+
+        @ExceptionHandler
+        ResponseEntity<Map<String, String>> onRefusal(SecurityException refusal) {
+            return ResponseEntity.status(401).body(Map.of("error", "not logged in"));
         }
 
         /** The header chooses the status of the response. */
@@ -227,6 +238,18 @@ class FollowScriptTest {
         relay.cut();
 
         browser.awaitTrue("last.status === 'DENIED' && last.error instanceof Error");
+    }
+
+    @Test
+    void denialThatAnExceptionHandlerWritesAsJsonIsReported() {
+        browser.script("followState('private', record)");
+
+        browser.awaitTrue("last.error instanceof Error");
+        assertThat(browser.script("return last.status")).isEqualTo(statusAfterDenialAsJson());
+    }
+
+    String statusAfterDenialAsJson() {
+        return "DENIED";
     }
 
     @Test

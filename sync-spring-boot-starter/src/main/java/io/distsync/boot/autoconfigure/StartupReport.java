@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.boot.internal.StoreOrigin;
+import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class StartupReport implements SmartInitializingSingleton {
                     .byReason()
                     .forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
         }
+        SuspectSettings.checkBound(context);
     }
 
     static void reportIgnored(String names, String reason) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.util.StringUtils;
 
 /**
  * The open streams of an application. They end in the first phase of the shutdown, because the web server would wait for them in a
@@ -64,6 +65,25 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
                 new StreamProtocol(source, reader, lastEventId, json, onFailure, keepAlive, TimeSource.system()::nanos),
                 onFailure,
                 admittedBy);
+    }
+
+    /**
+     * Warns once of a stream that would outlive its token. Basic credentials do not expire.
+     *
+     * @param authorization the header of the request
+     * @param hasUserWithoutSession whether the request has a user whom no session holds, as with a token in a cookie
+     */
+    void checkToken(@Nullable String authorization, boolean hasUserWithoutSession) {
+        boolean hasToken = authorization == null
+                ? hasUserWithoutSession
+                : !StringUtils.startsWithIgnoreCase(authorization, "Basic ");
+        if (hasToken && maxAge == null && logLimiter.isFirst(LogEvent.STREAM_OUTLIVES_TOKEN)) {
+            LogEvent.STREAM_OUTLIVES_TOKEN
+                    .on(log)
+                    .log(
+                            "A token has authenticated a stream, which can continue after a logout and after the token has expired."
+                                    + " Set sync.streams.max-age=5m, so that browsers pass the security rules again");
+        }
     }
 
     private void logFailure(SyncStream<?> source, Throwable cause) {

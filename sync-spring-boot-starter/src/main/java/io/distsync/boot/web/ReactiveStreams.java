@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ResolvableType;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ReactiveHttpOutputMessage;
 import org.springframework.http.codec.HttpMessageWriter;
@@ -106,6 +107,11 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
     private OpenStreams.Stream open(SyncStream<?> source, ReactiveJson.Call call, ContextView context) {
         ServerHttpRequest request = call.request();
+        if (request != null) {
+            streams.checkToken(
+                    request.getHeaders().getFirst(HttpHeaders.AUTHORIZATION),
+                    request.getQueryParams().containsKey("access_token"));
+        }
         return streams.open(
                 source,
                 request == null ? null : request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID),

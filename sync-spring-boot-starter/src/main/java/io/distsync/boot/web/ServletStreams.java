@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.context.request.NativeWebRequest;
@@ -70,6 +71,7 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
             OpenStreams.HEADERS.forEach(response::setHeader);
             return;
         }
+        streams.checkToken(request.getHeader(HttpHeaders.AUTHORIZATION), ServletLogouts.hasUserWithoutSession(request));
         OpenStreams.Stream stream = streams.open(
                 source,
                 request.getHeader(OpenStreams.LAST_EVENT_ID),

@@ -32,24 +32,31 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
 import org.springframework.security.authentication.UserDetailsRepositoryReactiveAuthenticationManager;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.security.core.userdetails.MapReactiveUserDetailsService;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.authentication.logout.LogoutFilter;
 import org.springframework.security.web.authentication.logout.SecurityContextLogoutHandler;
 import org.springframework.security.web.server.WebFilterChainProxy;
 import org.springframework.session.MapSessionRepository;
@@ -71,6 +78,8 @@ class StreamLogoutTest {
             User.withUsername("ada").password("{noop}secret").build();
     private static final UserDetails BOB =
             User.withUsername("bob").password("{noop}secret").build();
+
+    private static final String[] TOKEN = {"Authorization", "Bearer ada"};
 
     @Nested
     class OnMvc extends MvcCases {
@@ -201,6 +210,23 @@ class StreamLogoutTest {
             }
         }
 
+        @Test
+        @ExtendWith(OutputCaptureExtension.class)
+        void streamWithATokenWarnsOnceOfTheMissingMaximumAge(CapturedOutput output) throws IOException {
+            try (ConfigurableApplicationContext aging =
+                            run(Visitor.application(News.class).properties("sync.streams.max-age=1h"));
+                    ConfigurableApplicationContext unlimited = run(Visitor.application(News.class))) {
+                logIn(new Visitor(aging)).follow("/news", TOKEN);
+                Visitor visitor = logIn(new Visitor(unlimited));
+                visitor.follow("/news");
+                assertThat(output).doesNotContain("sync.streams.max-age");
+
+                visitor.follow("/news", TOKEN);
+                visitor.follow("/news", TOKEN);
+                assertThat(output.getAll()).containsOnlyOnce("sync.streams.max-age");
+            }
+        }
+
         private static void reconnectUntil(Visitor visitor, Tab tab, int messages) {
             while (tab.messages().size() < messages) {
                 Followed followed = visitor.connect("/news", tab, "Last-Event-ID", String.valueOf(tab.disconnect()))
@@ -232,6 +258,16 @@ class StreamLogoutTest {
         @ValueSource(strings = {"/servlet-logout", "/keep-session", "/invalidate-later"})
         void logoutInAControllerEndsTheStreams(String logout) {
             logoutEndsTheStreamsOfItsSession(logout);
+        }
+
+        @Test
+        void logoutEndsTheStreamsOfATokenWhoseFilterPrecedesTheLogoutFilter() {
+            Visitor visitor = new Visitor(context);
+            Followed news = visitor.follow("/news", TOKEN);
+
+            visitor.post("/logout", "", TOKEN);
+
+            assertThat(news.end()).succeedsWithin(BOUND);
         }
 
         @Test
@@ -280,6 +316,14 @@ class StreamLogoutTest {
 
         @Bean
         SecurityFilterChain security(HttpSecurity http) {
+            Filter tokenFilter = (request, response, chain) -> {
+                if (TOKEN[1].equals(((HttpServletRequest) request).getHeader(TOKEN[0]))) {
+                    SecurityContextHolder.setContext(new SecurityContextImpl(
+                            UsernamePasswordAuthenticationToken.authenticated("ada", null, List.of())));
+                }
+                chain.doFilter(request, response);
+            };
+            http.addFilterBefore(tokenFilter, LogoutFilter.class);
             return http.authorizeHttpRequests(requests -> requests.dispatcherTypeMatchers(DispatcherType.ASYNC)
                             .permitAll()
                             .anyRequest()

@@ -24,6 +24,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.core.env.Environment;
 
 /** Configures near caches as the provider of an application with {@code @EnableCaching}. */
 @Configuration(proxyBeanMethods = false)
@@ -42,7 +43,9 @@ class CacheManagerConfiguration {
             SyncCacheProperties properties,
             @Qualifier("syncCacheFormat") ObjectProvider<PayloadFormat<Object>> format,
             ConfigurableListableBeanFactory beans,
+            Environment environment,
             TimeSource time) {
+        UnusedCacheSettings.checkFormerProvider(properties, environment, beans);
         List<String> packages = new ArrayList<>(properties.trustedPackages());
         if (AutoConfigurationPackages.has(beans)) {
             packages.addAll(AutoConfigurationPackages.get(beans));

@@ -63,7 +63,12 @@ final class SyncCacheManager implements CacheManager {
 
     private Cache open(String name) {
         SyncCache<Object, Object> cache = caches.cache(name, format, properties.options(name));
-        return byName.computeIfAbsent(name, unused -> new SharedCache(cache, transactionsOf(cache), trusted, time));
+        Cache opened = new SharedCache(cache, transactionsOf(cache), trusted, time);
+        Cache first = byName.computeIfAbsent(name, unused -> opened);
+        if (first == opened) {
+            UnusedCacheSettings.checkName(name, properties, declared);
+        }
+        return first;
     }
 
     private CacheTransactions transactionsOf(SyncCache<Object, Object> cache) {

@@ -1,10 +1,12 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.autoconfigure.method.AnnotatedName;
+import io.distsync.boot.internal.SuspectSettings;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.expression.EvaluationContext;
@@ -16,11 +18,15 @@ import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ClassUtils;
 
 /** A lock name template with SpEL expressions over the arguments of a method. */
 final class LockName {
 
     static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
+
+    /** A variable as {@code @Cacheable} or a request mapping names it. */
+    private static final Pattern PLAIN_VARIABLE = Pattern.compile("\\{#?(\\w+)([\\w.]*)}|#(\\w+)([\\w.]*)");
 
     private final String template;
     private final List<Expression> parts;
@@ -52,7 +58,35 @@ final class LockName {
                 checkVariables(spel.getAST(), variables, method);
             }
         }
+        checkLiterals(template, parts, variables, method);
         return new LockName(template, parts);
+    }
+
+    /** Warns of a variable outside an expression. It stays text, because nodes of earlier releases must take the same lock. */
+    private static void checkLiterals(String template, List<Expression> parts, Set<String> variables, Method method) {
+        StringBuilder meant = new StringBuilder();
+        boolean hasVariable = false;
+        for (Expression part : parts) {
+            String text = part.getExpressionString();
+            if (part instanceof SpelExpression) {
+                meant.append("#{").append(text).append('}');
+            } else {
+                String corrected = PLAIN_VARIABLE
+                        .matcher(text)
+                        .replaceAll(found -> variables.contains(found.group(found.group(1) != null ? 1 : 3))
+                                ? "#{#$1$2$3$4}"
+                                : "$0");
+                hasVariable |= !corrected.equals(text);
+                meant.append(corrected);
+            }
+        }
+        if (hasVariable) {
+            boolean isExpression = parts.size() == 1 && template.matches(".*['+(\\[].*");
+            SuspectSettings.report(
+                    "The lock name \"" + template + "\" of " + ClassUtils.getQualifiedMethodName(method),
+                    "its variable is plain text, so all values share one lock. Write \""
+                            + (isExpression ? "#{" + template + "}" : meant) + "\"");
+        }
     }
 
     private static Set<String> variablesOf(Method method) {

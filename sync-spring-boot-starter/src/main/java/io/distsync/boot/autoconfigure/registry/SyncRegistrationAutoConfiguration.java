@@ -15,6 +15,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -35,13 +36,15 @@ public final class SyncRegistrationAutoConfiguration {
             SyncProperties syncProperties,
             Environment environment,
             ObjectProvider<HostAddress> address,
+            ObjectProvider<ApplicationAvailability> availability,
             ObjectProvider<RegistrationParticipant> participant) {
         String service = service(properties, environment);
         return new OwnRegistration(
                 () -> instance(
                         service, properties, environment, address.getIfAvailable(() -> HostAddress::ofThisMachine)),
                 instance -> register(registry, instance, properties.healthCheck(), syncProperties, environment),
-                () -> participant.getIfAvailable(() -> RegistrationParticipant.NONE));
+                () -> participant.getIfAvailable(() -> RegistrationParticipant.NONE),
+                properties.healthCheck().path() == null ? availability.getIfUnique() : null);
     }
 
     private static String service(SyncRegistrationProperties properties, Environment environment) {

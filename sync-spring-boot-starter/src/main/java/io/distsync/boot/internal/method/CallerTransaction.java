@@ -66,6 +66,13 @@ public final class CallerTransaction {
         }
 
         @Override
+        public void onWriteWithListener(String target) {
+            if (isWriting()) {
+                WatchedTransaction.current().addWriteWithListener(target);
+            }
+        }
+
+        @Override
         public void onLock(String name, CompletionStage<?> released) {
             if (isWriting()) {
                 WatchedTransaction.current().addLock(name, released);

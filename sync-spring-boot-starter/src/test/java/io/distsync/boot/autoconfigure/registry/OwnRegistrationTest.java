@@ -21,13 +21,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -56,6 +62,17 @@ class OwnRegistrationTest {
 
     private List<ServiceInstance> orders() {
         return registry.fetch("orders").all();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void instanceThatRefusesTrafficStaysAvailableAndWarns(CapturedOutput output) {
+        contexts.withBean(ApplicationAvailabilityBean.class).run(context -> {
+            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+
+            eventually().untilAsserted(() -> assertThat(output).contains("sync.registry.health-check.path"));
+            assertThat(orders()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.UP);
+        });
     }
 
     @Test
