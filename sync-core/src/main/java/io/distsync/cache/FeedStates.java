@@ -3,6 +3,7 @@ package io.distsync.cache;
 import io.distsync.backend.CacheStore.State;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -14,6 +15,7 @@ final class FeedStates {
 
     private final AtomicReferenceArray<Condition> conditions;
     private volatile CacheMode mode = CacheMode.LOCAL_ONLY;
+    private CompletableFuture<Void> nextNormal = new CompletableFuture<>();
 
     /** The state of a stripe, and the time at which it was last known to be connected. */
     record Condition(State state, long feedLostAtNanos) {}
@@ -47,5 +49,14 @@ final class FeedStates {
                 .mapToObj(each -> CacheRules.mode(of(each).state()))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
+        if (mode == CacheMode.NORMAL) {
+            nextNormal.complete(null);
+            nextNormal = new CompletableFuture<>();
+        }
+    }
+
+    /** Returns a future that completes when all stripes are connected. */
+    synchronized CompletableFuture<Void> whenNormal() {
+        return mode == CacheMode.NORMAL ? CompletableFuture.completedFuture(null) : nextNormal;
     }
 }

@@ -190,15 +190,17 @@ final class Invalidations {
     }
 
     private void mark(int stripe, String id) {
-        memory.context
-                .holders()
-                .onUndeliveredInvalidation(() -> "cache '" + Text.printable(TopicName.given(cache)) + "'");
+
         pending.compute(stripe, (unused, existing) -> {
             Map<String, Long> marks = existing == null ? new ConcurrentHashMap<>() : existing;
             marks.put(id, clock.incrementAndGet());
             return marks;
         });
         memory.context.addUndelivered(this);
+        memory.context
+                .holders()
+                .onUndeliveredInvalidation(
+                        () -> "cache '" + Text.printable(TopicName.given(cache)) + "'", memory.context::deliverSoon);
     }
 
     private void unmark(int stripe, Consumer<Map<String, Long>> removal) {

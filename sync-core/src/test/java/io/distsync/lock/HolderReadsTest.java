@@ -27,6 +27,7 @@ import io.distsync.internal.context.Holder;
 import io.distsync.internal.context.Holders;
 import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.recipe.queue.QueueEntry;
+import io.distsync.time.VirtualTime;
 import io.distsync.transaction.TransactionParticipant;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -62,6 +63,7 @@ class HolderReadsTest {
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final RemoteBackend remote = new RemoteBackend(store);
     private final List<String> checks = new CopyOnWriteArrayList<>();
+    private final List<String> committed = new CopyOnWriteArrayList<>();
     private final AtomicLong waitedNanos = new AtomicLong();
     private volatile CompletableFuture<Void> outage = CompletableFuture.completedFuture(null);
     private volatile boolean losesReplies;
@@ -75,6 +77,7 @@ class HolderReadsTest {
 
         @Override
         public CompletionStage<CommitResult> commit(Commit commit) {
+            committed.add(commit.topic());
             CompletionStage<CommitResult> reply = super.commit(commit);
             return losesReplies ? CompletableFuture.failedFuture(new IllegalStateException("lost")) : reply;
         }
@@ -192,10 +195,57 @@ class HolderReadsTest {
                 });
             });
 
+            assertThat(Duration.ofNanos(waitedNanos.get()))
+                    .as("the wait for the feed")
+                    .hasSeconds(2);
             assertThat(logged.of(UNCONFIRMED))
                     .satisfiesExactly(
-                            read -> assertThat(read).contains("cache 'names'", "receives no invalidations"),
+                            read -> assertThat(read).contains("cache 'names'", "in time"),
                             write -> assertThat(write).contains("cache 'names'", "could not send"));
+        }
+    }
+
+    @Test
+    void threadThatWaitsForAnAsynchronousAcquisitionIsAHolder() {
+        LockGrant grant = locks.tryLockAsync(LOCK, BOUND).join().orElseThrow();
+        try (grant) {
+            assertThat(handle.get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void holderIsWarnedOfEachCopyWhoseEntryCannotBeDecoded() {
+        Topic<Integer> second = Topic.of("second", Integer.class);
+        MapReplica<Integer> replica = node.map(second).replica();
+        remote.write(TOPIC, List.of(""), "{");
+        remote.write(second, List.of("broken"), "{");
+
+        locks.runWithLock(LOCK, BOUND, grant -> {
+            assertThat(replica.get("other")).isEmpty();
+            assertThat(logged.of(UNCONFIRMED)).isEmpty();
+            assertThat(replica.get("broken")).isEmpty();
+            assertThat(handle.get()).isEqualTo(1);
+        });
+
+        assertThat(logged.of(UNCONFIRMED)).hasSize(2).allMatch(line -> line.contains("cannot be decoded"));
+    }
+
+    @Test
+    @DisplayName("L23: a release follows the eviction that a brief outage has delayed")
+    void releaseWaitsForAnEviction() {
+        VirtualTime time = new VirtualTime();
+        try (SyncCaches caches =
+                SyncCaches.builder(node).time(time).scheduler(time).build()) {
+            SyncCache<String, String> cache = caches.cache("names", String.class, CacheOptions.defaults());
+            LockGrant grant = locks.tryLock(LOCK, BOUND).orElseThrow();
+            remote.miss(() -> cache.evict("key"));
+            committed.clear();
+
+            var released = grant.releaseAsync();
+            time.advance(Duration.ofSeconds(3));
+
+            assertThat(released).succeedsWithin(BOUND);
+            assertThat(committed).startsWith("sync-cache-invalidations").endsWith("lock:" + LOCK);
         }
     }
 
@@ -278,7 +328,7 @@ class HolderReadsTest {
         awaitQueue(2);
         var third = startWaiting(this::readUnderLock, 3);
         first.close();
-        LockGrant grant = second.join().orElseThrow();
+        LockGrant grant = second.copy().join().orElseThrow();
         remote.write(TOPIC, List.of(""), "2");
         grant.close();
         remote.catchUp("lock:" + LOCK); // The release passes the held feed.
@@ -335,7 +385,7 @@ class HolderReadsTest {
         });
 
         assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(2);
-        assertThat(logged.of(UNCONFIRMED)).singleElement().asString().contains("topic 'stock'", "in time");
+        assertThat(logged.of(UNCONFIRMED)).hasSize(2).first().asString().contains("topic 'stock'", "in time");
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class Holder {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     /** Less than the default wait for a lock, so that one stalled holder does not make the next caller fail. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     /** The time in which holders wait. It is not the clock of the service, which may stand still in a test. */
     public interface Clock {
@@ -82,6 +82,11 @@ public final class Holder {
         return clock.nanos();
     }
 
+    /** Returns whether a read that began at this time may still wait. */
+    public boolean hasTime(long readNanos) {
+        return clock.nanos() - readNanos < maxWaitNanos;
+    }
+
     /** Returns whether an outage has already cost this thread its wait, so that it waits for no further copy. */
     boolean isStalled() {
         return overdue != null && !overdue.isDone();
@@ -99,7 +104,7 @@ public final class Holder {
 
     /** Warns that a read uses the local copy without a check. */
     public void reportUnconfirmed(Supplier<String> copy, String reason) {
-        if (logLimiter.isDue(reason, clock.nanos(), LOG_INTERVAL)) {
+        if (logLimiter.isDue(reason, copy.get(), clock.nanos(), LOG_INTERVAL)) {
             LogEvent.LOCK_READ_UNCONFIRMED
                     .on(log)
                     .log(

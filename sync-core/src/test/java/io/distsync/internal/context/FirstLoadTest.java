@@ -178,6 +178,17 @@ class FirstLoadTest {
     }
 
     @Test
+    void aHolderThatHasUsedUpItsWaitReceivesNoFurtherGrace() {
+        info = new BackendInfo("test", true, 1, time.instant(), Map.of());
+        Thread.currentThread().interrupt(); // A wait would report the interrupt.
+
+        load.awaitWithGraceWhile(() -> false);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertWarnedOnce("unreachable");
+    }
+
+    @Test
     void anOutageOfMoreThanThreeSecondsDelaysNoRead() {
         info = new BackendInfo("test", true, 1, time.instant().minusMillis(3_001), Map.of());
         Thread.currentThread().interrupt(); // A wait would report the interrupt.
