@@ -2,6 +2,7 @@ package io.distsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Commit;
@@ -107,6 +108,48 @@ class MapHabitsTest {
 
         assertThat(carts.getOrDefault("ada", given).items).containsExactly("tea");
         assertThat(logged.of(COPY)).singleElement().asString().contains("'carts'", "compute(key");
+    }
+
+    @Test
+    void changeIsNoticedThroughAnotherViewOfALargerMapAndByARemoval() {
+        IntStream.range(0, 200).forEach(i -> carts.put("user" + i, new Cart()));
+        carts.forEach((key, cart) -> cart.total++);
+
+        node.map(Topic.of("carts", Cart.class)).asMap().remove("user0");
+
+        assertThat(logged.of(COPY)).hasSize(1);
+    }
+
+    @Test
+    void lockOnAValueIsReported() {
+        Cart cart = new Cart();
+        synchronized (cart) {
+            carts.put("ada", cart.add("tea"));
+        }
+
+        assertThat(logged.of(COPY)).singleElement().asString().contains("synchronized");
+    }
+
+    @Test
+    void valueThatComesBackAsAnotherTypeIsReported() {
+        List<Object> values = List.of("text", 1, List.of("text"), 1L, Map.of("id", 1L), new Cart());
+        for (int i = 0; i < values.size(); i++) {
+            node.map(Topic.of("untyped" + i, Object.class)).asMap().put("key", values.get(i));
+        }
+        carts.put("ada", new Cart());
+
+        assertThat(logged.of("sync.map.value_converted"))
+                .extracting(line -> line.replaceAll(".*'(untyped.)'.*", "$1"))
+                .containsExactly("untyped3", "untyped4", "untyped5");
+    }
+
+    @Test
+    void viewsOfOneNodeShareTheirLoads() {
+        ConcurrentMap<String, Integer> second = node.map(numbers.topic()).asMap();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() ->
+                        numbers.asMap().computeIfAbsent("key", key -> second.computeIfAbsent(key, same -> 1)));
     }
 
     @Test

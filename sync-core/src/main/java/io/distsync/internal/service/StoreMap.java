@@ -25,9 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,10 +32,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.distsync.SyncMap#asMap()}. Each call asks the store. */
-public final class StoreMap<V> extends AbstractMap<String, V> implements StoreViews.Source<V> {
+final class StoreMap<V> extends AbstractMap<String, V> implements StoreViews.Source<V> {
 
-    /** A loader that is running. Other callers of this node wait for it. */
-    private record Load(Thread thread, CompletableFuture<Void> ended) {}
+    /** The parts that all maps of one topic and service share. */
+    record Shared<V>(
+            TopicFormat<V> format,
+            ServiceContext context,
+            CopyWatch<V> copies,
+            KeyLoads loads,
+            ThreadLocal<@Nullable String> lastWrittenKey) {}
 
     private final Supplier<TopicCalls<V>> calls;
     private final TopicFormat<V> format;
@@ -47,25 +49,19 @@ public final class StoreMap<V> extends AbstractMap<String, V> implements StoreVi
     private final LeaseChoice leaseOfUpdate;
     private final CopyWatch<V> copies;
     private final StoreViews<V> views = new StoreViews<>(this);
-    private final Map<String, Load> loads = new ConcurrentHashMap<>();
-    private final AtomicLong endedLoads = new AtomicLong();
+    private final KeyLoads loads;
 
-    @SuppressWarnings("ThreadLocalUsage") // Each map has its own keys.
-    private final ThreadLocal<@Nullable String> lastWrittenKey = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable String> lastWrittenKey;
 
-    /**
-     * Creates a map without I/O.
-     *
-     * @param calls throws if the map is closed
-     * @param lease applies to each write. Without it, a put removes the lease, and other writes keep it
-     */
-    public StoreMap(TopicRuntime<V> runtime, Supplier<TopicCalls<V>> calls, @Nullable LeaseChoice lease) {
+    StoreMap(Shared<V> shared, Supplier<TopicCalls<V>> calls, @Nullable LeaseChoice lease) {
         this.calls = calls;
-        this.format = runtime.format();
-        this.context = runtime.context();
+        this.format = shared.format();
+        this.context = shared.context();
         this.leaseOfPut = lease == null ? LeaseChoice.NONE : lease;
         this.leaseOfUpdate = lease == null ? LeaseChoice.KEEP : lease;
-        this.copies = new CopyWatch<>(format, context.logLimiter());
+        this.copies = shared.copies();
+        this.loads = shared.loads();
+        this.lastWrittenKey = shared.lastWrittenKey();
     }
 
     // --- reads ------------------------------------------------------------------------------------------------------
@@ -153,7 +149,7 @@ public final class StoreMap<V> extends AbstractMap<String, V> implements StoreVi
         SwapResult result = calls.get().swap(Limits.checkKey(key), condition, payload, lease);
         if (result.isApplied()) {
             lastWrittenKey.set(key);
-            copies.remember(key, payload, value);
+            copies.onWritten(key, payload, value);
         }
         return result;
     }
@@ -162,7 +158,7 @@ public final class StoreMap<V> extends AbstractMap<String, V> implements StoreVi
     private @Nullable V replaced(String key, SwapResult result) {
         Payload previous = result.previous();
         try {
-            return previous == null ? null : previous.value(format);
+            return previous == null ? null : copies.decode(key, previous);
         } catch (RuntimeException e) {
             var reason = new UndecodableStateException(String.valueOf(e.getMessage()), e);
             var unused =
@@ -225,28 +221,7 @@ public final class StoreMap<V> extends AbstractMap<String, V> implements StoreVi
     @Override
     public @Nullable V computeIfAbsent(String key, Function<? super String, ? extends @Nullable V> loader) {
         requireNonNull(loader, "loader");
-        while (true) {
-            long endedBefore = endedLoads.get();
-            V stored = get(key);
-            if (stored != null) {
-                return stored;
-            }
-            Load own = new Load(Thread.currentThread(), new CompletableFuture<>());
-            Load other = loads.putIfAbsent(key, own);
-            if (other == null) {
-                try {
-                    stored = endedLoads.get() == endedBefore ? null : get(key);
-                    return stored == null ? load(key, loader) : stored;
-                } finally {
-                    endedLoads.incrementAndGet();
-                    loads.remove(key);
-                    own.ended().complete(null);
-                }
-            } else if (other.thread() == own.thread()) {
-                throw new IllegalStateException("a loader of map '" + format.givenName() + "' loads its own key");
-            }
-            other.ended().join();
-        }
+        return loads.readOrLoad(key, () -> get(key), () -> load(key, loader));
     }
 
     private @Nullable V load(String key, Function<? super String, ? extends @Nullable V> loader) {

@@ -113,7 +113,7 @@ final class StoreViews<V> {
         }
 
         private boolean isIn(Entry stored, Collection<?> others) {
-            return hasValues() && !map.hasEquals(stored.payload())
+            return (hasValues() && !map.hasEquals(stored.payload()))
                     ? others.stream().anyMatch(other -> matches(stored, other))
                     : others.contains(elementOf(stored));
         }

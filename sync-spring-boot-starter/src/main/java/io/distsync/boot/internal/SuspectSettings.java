@@ -84,7 +84,7 @@ public final class SuspectSettings {
         }
     }
 
-    /** @param problem the effect and the remedy */
+    /** Logs a problem, which states the effect and the remedy. */
     public static void report(String setting, String problem) {
         LogEvent.SETTING_SUSPECT.on(log).log("{} is probably not what you mean: {}", setting, problem);
     }
