@@ -4,7 +4,11 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.DistributedSync;
+import io.distsync.LoggedEvents;
 import io.distsync.SyncService;
+import io.distsync.Together;
+import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheOptions;
@@ -12,19 +16,33 @@ import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.net.FaultProxy;
+import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @ServerTest
 class RedisHolderReadsTest {
 
     /** Long enough for a read to overtake the invalidation, and far below the limit of a check. */
     private static final Duration DELAY = Duration.ofMillis(200);
+
+    @RegisterExtension
+    final LoggedEvents logged = new LoggedEvents();
 
     @Test
     @DisplayName("L22: the first read of a holder waits for the invalidations in transit")
@@ -51,5 +69,56 @@ class RedisHolderReadsTest {
                 assertThat(read.getIfPresent("key")).isEqualTo("new");
             });
         }
+    }
+
+    @Test
+    @FullBuildTest
+    @DisplayName("L23: through a failover that keeps the data, holders lose an update only after a warning")
+    void failover() {
+        AtomicInteger row = new AtomicInteger();
+        Queue<Integer> fromHandles = new ConcurrentLinkedQueue<>();
+        Queue<Integer> fromCaches = new ConcurrentLinkedQueue<>();
+        AtomicBoolean stopped = new AtomicBoolean();
+        try (RedisSentinels sentinels = RedisSentinels.start(Durability.NONE)) {
+            var nodes = CompletableFuture.runAsync(() -> Together.run(3, node -> {
+                try (SyncBackend backend = RedisPlannedFailoverTest.connect(sentinels);
+                        SyncService service =
+                                SyncService.builder(backend).timeout(BOUND).build();
+                        SyncCaches caches = SyncCaches.using(service);
+                        SyncLocks locks = SyncLocks.using(service)) {
+                    DistributedSync<Integer> handle =
+                            service.sync(Topic.of("count", Integer.class).withInitial(() -> 0));
+                    SyncCache<String, Integer> cache = caches.cache(
+                            "rows", Integer.class, CacheOptions.defaults().withSettlingTime(Duration.ZERO));
+                    IntSupplier read = () -> Objects.requireNonNull(cache.get("row", key -> row.get()));
+                    while (!stopped.get()) {
+                        locks.runWithLock("lock", BOUND, grant -> {
+                            fromHandles.add(handle.put(handle.get() + 1).value());
+                            row.set(read.getAsInt() + 1);
+                            cache.evict("row");
+                            fromCaches.add(read.getAsInt());
+                        });
+                    }
+                }
+            }));
+            try {
+                eventually().until(() -> row.get() > 100);
+                RedisSentinels.startStalledFailover(sentinels.sentinels().get(2));
+                eventually().until(() -> logged.of("sync.cache.degraded").size() >= 3);
+                sentinels.promoteReplica();
+                int before = row.get();
+                eventually().until(() -> row.get() > before + 100);
+            } finally {
+                stopped.set(true);
+            }
+            assertThat(nodes).succeedsWithin(BOUND);
+        }
+
+        Map.of("topic 'count'", fromHandles, "cache 'rows'", fromCaches)
+                .forEach((copy, results) -> assertThat(results)
+                        .satisfiesAnyOf(
+                                all -> assertThat(all).doesNotHaveDuplicates(),
+                                all -> assertThat(logged.of("sync.lock.read_unconfirmed"))
+                                        .anyMatch(line -> line.contains(copy))));
     }
 }

@@ -65,7 +65,7 @@ class RedisPlannedFailoverTest {
         }
     }
 
-    private static SyncBackend connect(RedisSentinels sentinels) {
+    static SyncBackend connect(RedisSentinels sentinels) {
         RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(MASTER);
         sentinels.sentinels().forEach(sentinel -> uri.withSentinel("127.0.0.1", sentinel.port()));
         return RedisSyncBackend.builder(uri.build()).build();
