@@ -35,7 +35,7 @@ public final class SimulatedNode {
         process = new SimulatedProcess(world.time, world.random);
         link = new SimulatedLink(world, this, process);
         NodeState.of(link).memoryBudget().setLimit(world.sizes.budgetBytes());
-        NodeState.of(link).part(Holders.class, () -> new Holders(process));
+        NodeState.of(link).part(Holders.class, () -> new Holders(process.holderClock()));
         Retention retention = Retention.changes(world.sizes.retention());
         service = ScheduledService.create(
                 link,

@@ -4,11 +4,13 @@ import static io.distsync.simulation.Timeline.NANOS_PER_MILLI;
 
 import io.distsync.internal.context.Holder;
 import io.distsync.time.Scheduler;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** The timers and threads of one process in virtual time. A test can pause and kill the process. */
-public final class SimulatedProcess implements Scheduler, Holder.Clock {
+public final class SimulatedProcess implements Scheduler {
 
     private static final long MAX_THREAD_START_NANOS = 100_000;
 
@@ -74,13 +76,24 @@ public final class SimulatedProcess implements Scheduler, Holder.Clock {
         await(new CompletableFuture<>(), millis * NANOS_PER_MILLI);
     }
 
-    @Override
-    public long nanos() {
-        return time.nanos();
+    /** Returns the clock for the waits of holders. It refers to this process weakly, because the state of a node must not reach its backend. */
+    Holder.Clock holderClock() {
+        return new HolderClock(new WeakReference<>(this));
+    }
+
+    private record HolderClock(WeakReference<SimulatedProcess> process) implements Holder.Clock {
+        @Override
+        public long nanos() {
+            return Objects.requireNonNull(process.get()).time.nanos();
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, long nanos) {
+            Objects.requireNonNull(process.get()).await(future, nanos);
+        }
     }
 
     /** Blocks as {@link #sleep} does, but at most until the future is done. */
-    @Override
     public void await(CompletableFuture<?> future, long nanos) {
         if (!dead) {
             time.block(wakeUp -> {
