@@ -119,7 +119,11 @@ class Jackson2AnnotationsTest {
                 String number) {}
 
         assertThat(text(format(Card.class).encode(new Card("4111")))).isEqualTo("{'no':'****'}");
-        assertThat(messages()).isEmpty();
+        assertThat(messages())
+                .singleElement()
+                .asString()
+                .contains("changes a text")
+                .doesNotContain("Jackson 2");
     }
 
     private List<String> messages() {

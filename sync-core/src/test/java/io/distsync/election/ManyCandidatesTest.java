@@ -17,6 +17,7 @@ import io.distsync.backend.PausedSnapshotBackend;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.lang.reflect.InvocationTargetException;
@@ -125,7 +126,7 @@ class ManyCandidatesTest {
     /** Returns a map that counts all delivered entries in {@code seen}, and changed entries in {@code changes}. */
     @SuppressWarnings("unchecked") // a proxy of the interface
     private SyncMap<StoredCandidate> watched(AtomicInteger seen, AtomicInteger changes) {
-        return (SyncMap<StoredCandidate>) watched(SyncMap.class, stored(service), seen, changes);
+        return (SyncMap<StoredCandidate>) watched(RecipeMap.class, stored(service), seen, changes);
     }
 
     private static Object watched(Class<?> type, Object target, AtomicInteger seen, AtomicInteger changes) {

@@ -23,7 +23,7 @@ final class AlteredText extends ValueComparison {
         LogEvent.TYPE_TEXT_ALTERED
                 .on(log)
                 .log(
-                        "A serializer changes a text of {}, so the store does not have the value that was written: {}. Mask the text"
+                        "A serializer changes a text of {}, so the store does not have the value that was written: {}. Unless you intend that, mask the text"
                                 + " in a type of the web API, and store a type without that serializer",
                         value.getClass().getName(),
                         difference);

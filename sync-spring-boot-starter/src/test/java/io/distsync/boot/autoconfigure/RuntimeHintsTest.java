@@ -145,6 +145,9 @@ class RuntimeHintsTest {
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
+                        // A class that the image lacks costs only a warning.
+                        "UnusedCacheSettings org.springframework.util.ClassUtils.isPresent",
+                        "UnusedCacheSettings org.springframework.util.ClassUtils.resolveClassName",
                         // ReadModelTransactions.Hints registers the getter of each transaction manager.
                         "SpringSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "SpringSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
@@ -184,6 +187,7 @@ class RuntimeHintsTest {
                         "Trial org.springframework.expression.Expression.getValue",
                         // Only builds a text.
                         "Place org.springframework.util.ClassUtils.getQualifiedMethodName",
+                        "LockName org.springframework.util.ClassUtils.getQualifiedMethodName",
                         // Cached values, which each application must register itself.
                         "CacheValueFormat java.lang.reflect.Field.getDeclaringClass",
                         "CacheValueFormat java.lang.reflect.Field.getName",

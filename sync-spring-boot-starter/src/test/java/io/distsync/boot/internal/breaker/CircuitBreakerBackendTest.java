@@ -322,6 +322,7 @@ class CircuitBreakerBackendTest {
         assertThat(InheritedMethods.of(CircuitBreakerBackend.class))
                 .containsExactly(
                         "admin",
+                        "catchUp",
                         "close",
                         "follow",
                         "foresee",

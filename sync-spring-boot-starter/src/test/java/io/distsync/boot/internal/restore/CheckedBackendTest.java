@@ -27,7 +27,15 @@ class CheckedBackendTest {
     void onlyKnownMethodsBypassTheCheck() {
         assertThat(InheritedMethods.of(CheckedBackend.class))
                 .containsExactly(
-                        "admin", "close", "foresee", "openCacheStore", "origin", "readClock", "turns", "unwrap");
+                        "admin",
+                        "catchUp",
+                        "close",
+                        "foresee",
+                        "openCacheStore",
+                        "origin",
+                        "readClock",
+                        "turns",
+                        "unwrap");
     }
 
     @ParameterizedTest
