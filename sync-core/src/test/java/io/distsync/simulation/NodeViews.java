@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /** The observers of one topic on one node, and the checks that compare their views with each other and with the node's results. */
 final class NodeViews {
 
+    /** Covers two intervals of the search for lost results, and its read. */
+    private static final int LOST_RESULT_MILLIS = 5_000;
+
     final SimulatedFeed feed;
     final List<Observer> open = new ArrayList<>();
     final List<ViewObserver> views = new ArrayList<>();
@@ -24,6 +27,7 @@ final class NodeViews {
     private final TopicWorkload workload;
     private final SimulatedNode node;
     private final Version headAtStart;
+    private final Map<String, Long> lostResultAtMillis = new HashMap<>();
     private final List<Runnable> awaitingResult = new ArrayList<>();
 
     NodeViews(TopicWorkload workload, SimulatedNode node) {
@@ -79,12 +83,20 @@ final class NodeViews {
                         && position.test(replica.position()));
     }
 
+    /** Returns whether the reply to a lost write has just arrived, after the feed had connected again. */
+    boolean mayShowLostResult(String key) {
+        return lostResultAtMillis.getOrDefault(key, Long.MIN_VALUE) > workload.world.now() - LOST_RESULT_MILLIS;
+    }
+
     void afterNextResult(Runnable action) {
         awaitingResult.add(action);
     }
 
     /** Checks that the views show a result from its acknowledgement on. */
     void onResult(String key, int moment) {
+        if (feed.isConnected() && workload.journal.isLost(workload.journal.headAt(moment))) {
+            lostResultAtMillis.put(key, workload.world.now());
+        }
 
         Runnable check = () -> views.forEach(view -> view.checkShowsOwnResult(key, moment));
         check.run();

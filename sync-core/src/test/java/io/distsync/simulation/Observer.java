@@ -203,7 +203,7 @@ abstract class Observer {
     }
 
     final void checkIsNotBehind(String key, Version shown, int moment, String guarantee) {
-        if (!journal.hasHeld(key, shown, moment)) {
+        if (!journal.hasHeld(key, shown, moment) && !(guarantee.equals("F5") && peers.mayShowLostResult(key))) {
             check(
                     false,
                     guarantee,

@@ -47,8 +47,10 @@ final class OpeningWorkload extends TopicWorkload {
         });
     }
 
+    /** The two first loads of a node can return different heads, and the view with the older one then reads the log for itself. */
     @Override
     void checkReads(SimulatedNode node, Counts counts, int changes) {
-        check(counts.logChanges() <= changes, node, "F32: the node reads more than %d changes: %s", changes, counts);
+        int limit = counts.opened() > 0 ? 2 * changes : changes;
+        check(counts.logChanges() <= limit, node, "F32: the node reads more than %d changes: %s", limit, counts);
     }
 }

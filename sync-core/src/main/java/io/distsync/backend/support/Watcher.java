@@ -125,7 +125,7 @@ final class Watcher {
 
     /** Notifies the listener if its state has changed. */
     void reportState(FeedState ofFeed) {
-        boolean caughtUp = phase != Phase.READING && pageHeads.isEmpty();
+        boolean caughtUp = phase == Phase.WAITING ? !isInDoubt() : phase != Phase.READING;
         FeedState state = ofFeed == FeedState.CURRENT && !caughtUp ? FeedState.RESYNCING : ofFeed;
         if (state != reportedState) {
             reportedState = state;
@@ -336,7 +336,7 @@ final class Watcher {
             enter(Phase.JOINED);
         } else {
             enter(Phase.WAITING);
-            if (!pageHeads.isEmpty() || interruptionsBeforeRecording != sequencer.interruptions()) {
+            if (isInDoubt()) {
                 sequencer.readLog();
             }
         }
@@ -377,6 +377,11 @@ final class Watcher {
     private void resetAfterRewind(Version head) {
         feed.logGone(position, head);
         reset(position, new History.Gone(position, head));
+    }
+
+    /** Returns whether the store may have lost a position ahead of the feed, or one of its pages. */
+    private boolean isInDoubt() {
+        return !pageHeads.isEmpty() || interruptionsBeforeRecording != sequencer.interruptions();
     }
 
     private boolean isAtFeed() {

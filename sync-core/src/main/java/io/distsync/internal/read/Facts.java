@@ -3,6 +3,7 @@ package io.distsync.internal.read;
 import io.distsync.internal.backend.feed.Commits;
 import io.distsync.version.Version;
 import java.util.Comparator;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -15,7 +16,7 @@ final class Facts<T> {
 
     /*
      * Lost writes. A feed that is current again after an interruption has delivered every earlier write that still exists. The remaining
-     * facts from before its return are lost.
+     * facts from before its return are lost. LostResults finds those that arrive later.
      *
      * Resets. The snapshot of a reset is requested after the feed has ceased to be current. A write from before that moment is in the
      * snapshot, or it is lost. A later one can be newer than the snapshot.
@@ -39,6 +40,7 @@ final class Facts<T> {
     private long count;
     private long lastBeforeReturn;
     private long lastBeforeReset;
+    private long lastBeforeCheck;
 
     Tree<Fact<T>> byKey() {
         return byKey;
@@ -88,6 +90,26 @@ final class Facts<T> {
     void onPosition(Version position, Contents<T> contents) {
         Fact<T> fact = byPosition.isEmpty() ? null : byPosition.first();
         for (; fact != null && Commits.hasReached(position, fact.position()); fact = byPosition.higher(fact)) {
+            end(fact, contents);
+        }
+    }
+
+    /** Returns whether a fact still waits for the feed. */
+    boolean hasPending() {
+        return !byPosition.isEmpty() && !byPosition.last().position().isAbsent();
+    }
+
+    /** Returns the facts that were already waiting for the feed at the previous call. */
+    List<Fact<T>> overdue() {
+        long last = lastBeforeCheck;
+        lastBeforeCheck = count;
+        return byPosition.stream()
+                .filter(fact -> fact.number() <= last && !fact.position().isAbsent())
+                .toList();
+    }
+
+    void endIfPending(Fact<T> fact, Contents<T> contents) {
+        if (byPosition.contains(fact)) {
             end(fact, contents);
         }
     }

@@ -603,6 +603,28 @@ class FollowerTest {
         }
 
         @Test
+        void snapshotAheadOfTheFeedIsNotCurrentUntilTheLogConfirmsItAfterAReconnect() {
+            topic.commit("x");
+            Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
+            topic.commit("a");
+            RecordingListener ahead = new RecordingListener();
+            topic.holdReads();
+            follower.subscribe(Version.ABSENT, Scope.entries(), ahead);
+            topic.evaluateNext();
+            topic.rewindTo(1);
+            follower.disconnected();
+            follower.connected();
+
+            topic.completeNext();
+            topic.completeNext();
+            assertThat(ahead.calls).contains("snapshot [a, x]").doesNotContain("CURRENT");
+
+            topic.completeReadsAtOnce();
+            topic.completeNext();
+            assertThat(ahead.calls).endsWith("reset 2 to 1", "snapshot [x]", "CURRENT");
+        }
+
+        @Test
         void lostChangeBeforeTheVerifiedPositionIsNotDelivered() {
             topic.commit("a");
             List<Change> lost = topic.commit("a");
