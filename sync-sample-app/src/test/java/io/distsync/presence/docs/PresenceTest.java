@@ -22,8 +22,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.context.WebApplicationContext;
@@ -125,7 +132,9 @@ class PresenceTest {
     }
 
     @Test
-    void userReceivesOnlyTheStatesOfOwnOrders() throws Exception {
+    @ExtendWith(OutputCaptureExtension.class)
+    void userReceivesOnlyTheStatesOfOwnOrders(CapturedOutput output) throws Exception {
+        Authentication ada = UsernamePasswordAuthenticationToken.authenticated("ada", null, List.of());
         SyncMap<Order> orders = cluster.node.getBean(SyncService.class).map(Topic.of("orders", Order.class));
         orders.put("ada/order-1", new Order("shipped", 17));
         orders.put("adam/order-2", new Order("paid", 23));
@@ -133,7 +142,11 @@ class PresenceTest {
 
         MockHttpServletResponse response = MockMvcBuilders.webAppContextSetup((WebApplicationContext) cluster.node)
                 .build()
-                .perform(MockMvcRequestBuilders.get("/my-orders").principal(() -> "ada"))
+                .perform(MockMvcRequestBuilders.get("/my-orders")
+                        .principal(ada)
+                        .sessionAttr(
+                                HttpSessionSecurityContextRepository.SPRING_SECURITY_CONTEXT_KEY,
+                                new SecurityContextImpl(ada)))
                 .andReturn()
                 .getResponse();
 
@@ -141,5 +154,6 @@ class PresenceTest {
                 .untilAsserted(() -> assertThat(response.getContentAsString())
                         .contains("order-1", "\"value\":\"shipped\"", "CURRENT")
                         .doesNotContain("order-2", "order-3", "margin"));
+        assertThat(output).doesNotContain("sync.streams.max-age");
     }
 }
