@@ -241,6 +241,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Updates beside a replica")
+    class ReplicatedUpdates extends ReplicatedUpdateConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Updates that see absence")
     class Computing extends ComputeConformance {
         @Override

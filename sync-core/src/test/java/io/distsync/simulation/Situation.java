@@ -37,6 +37,12 @@ public enum Situation {
     COMPARE_AND_SET_REFUSED_BY_OTHER_NODE,
     COMPUTED_REMOVAL,
 
+    /** The function of a {@code compute} runs on an entry that only the lagging view of its node still has. */
+    FUNCTION_ON_LAGGING_VIEW,
+
+    /** The function of a {@code compute} throws, and its caller receives the exception. */
+    EXCEPTION_OF_FUNCTION,
+
     /** The feed has not brought the write of the previous holder when a node acquires the lock. */
     HOLDER_AHEAD_OF_FEED,
 

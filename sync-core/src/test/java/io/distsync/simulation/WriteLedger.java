@@ -72,6 +72,18 @@ final class WriteLedger {
     /** One run of the function of a {@code compute}. An absent entry is {@code null}. */
     private record Run(@Nullable Value before, @Nullable Value after) {}
 
+    /** The exception of a function that has seen this value. */
+    private static final class Refusal extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        final transient Value seen;
+
+        Refusal(Value seen) {
+            this.seen = seen;
+        }
+    }
+
     private final Simulation world;
     private final String topic;
     private final Journal journal;
@@ -129,6 +141,15 @@ final class WriteLedger {
             BiFunction<Long, Optional<Value>, Optional<Value>> function) {
         Write write = begin(node, key, "compute");
         CompletableFuture<Optional<Versioned<Value>>> call = map.computeAsync(key, before -> {
+            Version seen = before.map(value -> writeOf(value).stored).orElse(Version.ABSENT);
+            if (!seen.isAbsent()
+                    && !journal.hasHeld(key, seen, write.start)
+                    && !node.link.feed(topic).hasRequestSince(key, journal.momentOf(seen))) {
+                world.reach(Situation.FUNCTION_ON_LAGGING_VIEW);
+            }
+            if (before.isPresent() && (write.number + before.get().write()) % 7 == 0) {
+                throw new Refusal(before.get());
+            }
             Optional<Value> after = function.apply(write.number, before);
             write.lastRun = new Run(before.orElse(null), after.orElse(null));
             return after;
@@ -160,6 +181,8 @@ final class WriteLedger {
                     write.ended = true;
                     if (failure == null) {
                         onResult.accept(result);
+                    } else if (failure instanceof Refusal refusal) {
+                        onThrown(write, refusal.seen);
                     } else {
                         onFailed(write, failure instanceof CompletionException ? failure.getCause() : failure);
                         write.check(!mustSucceed, "S38", "fails on a healthy store");
@@ -226,6 +249,17 @@ final class WriteLedger {
             write.check(deletedValues.contains(before), "S41", "removes another value than its function has seen");
             onRemoved(write, Math.max(write.start, journal.momentOf(writeOf(before).stored)));
         }
+    }
+
+    /** A write that a failover has lost can be stored again, so a value can have several versions. */
+    private void onThrown(Write write, Value seen) {
+        world.reach(Situation.EXCEPTION_OF_FUNCTION);
+        write.notApplied = true;
+        write.check(!write.isStored(), "B7", "is stored, but throws");
+        boolean wasStored = values.entrySet().stream()
+                .anyMatch(stored ->
+                        stored.getValue().equals(seen) && journal.hasHeld(write.key, stored.getKey(), write.start));
+        write.check(wasStored, "S26", "throws because of the stale value of write %d", seen.write());
     }
 
     private void onFailed(Write write, @Nullable Throwable failure) {
