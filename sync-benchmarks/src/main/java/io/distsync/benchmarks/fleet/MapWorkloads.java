@@ -38,6 +38,23 @@ public final class MapWorkloads {
         return updates("keys", "Random keys", THREADS, ENTRIES);
     }
 
+    /** Updates of random entries out of 100,000 arrive at random times. */
+    public static Workload<Supplier<SharedMap>> randomArrivals(int percentile) {
+        return new Workload<>(
+                "arrivals-" + percentile,
+                percentile == 50 ? "Median" : percentile + "th percentile",
+                Metric.TIME,
+                (fleet, node) -> {
+                    List<SharedMap> maps = fleet.each(node);
+                    return new RandomCalls(
+                            increments(maps, ENTRIES)
+                                    .map(fleet.meter()::observe)
+                                    .toList(),
+                            percentile,
+                            updates -> verify(maps.get(0), ENTRIES, updates));
+                });
+    }
+
     /** One thread writes a table of 10,000 rows with one call. Each call changes every row. */
     static Workload<Map<String, String>> putAll() {
         return new Workload<>("put-all", "`putAll` of 10,000 rows", Metric.RATE, (fleet, map) -> {
@@ -68,6 +85,7 @@ public final class MapWorkloads {
         return new Workload<>("listener", "Listener", Metric.TIME, (fleet, node) -> {
             SharedMap writer = node.get();
             String key = fill(writer, 1).get(0);
+            writer.preload();
             Arrivals arrivals = new Arrivals();
             fleet.each(node).forEach(map -> map.listen(key, arrivals.newListener()));
             Runnable write = fleet.meter().observe(() -> writer.increment(key));
@@ -81,15 +99,18 @@ public final class MapWorkloads {
     private static Workload<Supplier<SharedMap>> updates(String name, String title, int threads, int entries) {
         return new Workload<>(name, title, Metric.RATE, (fleet, node) -> {
             List<SharedMap> maps = fleet.each(node);
-            List<String> keys = fill(maps.get(0), entries);
-            maps.forEach(SharedMap::preload);
-            Supplier<String> anyKey = () -> keys.get(ThreadLocalRandom.current().nextInt(entries));
             return Workload.rate(
-                    fleet,
-                    maps.stream().map(map -> () -> map.increment(anyKey.get())),
-                    threads,
-                    updates -> verify(maps.get(0), entries, updates));
+                    fleet, increments(maps, entries), threads, updates -> verify(maps.get(0), entries, updates));
         });
+    }
+
+    /** Fills the map, and returns for each node the increment of a random entry. */
+    private static Stream<Runnable> increments(List<SharedMap> maps, int entries) {
+        List<String> keys = fill(maps.get(0), entries);
+        maps.forEach(SharedMap::preload);
+        return maps.stream()
+                .map(map ->
+                        () -> map.increment(keys.get(ThreadLocalRandom.current().nextInt(entries))));
     }
 
     /** Creates the entries, and returns their keys. */

@@ -25,11 +25,16 @@ public final class RedisFleets {
     private static final Mode.Peer<Supplier<SharedMap>> COMPARE_AND_SET =
             new Mode.Peer<>("Lua, compare-and-set", ScriptMap.Way.REMEMBERING::start);
 
+    private static final Mode.Peer<Supplier<SharedMap>> REPLICATED =
+            new Mode.Peer<>(ServiceMap.WITH_REPLICA, fleet -> ServiceMap.replicated(services(fleet)));
+
     private RedisFleets() {}
 
     /** Returns the comparisons of Redis mode in the order of the table. */
     public static List<Comparison> all(Mode mode) {
         List<Mode.Peer<Store>> scripts = scripts(ScriptStore::reading, ScriptStore::publishing);
+        List<Mode.Peer<Supplier<SharedMap>>> hashes = List.of(
+                REPLICATED, new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start), COMPARE_AND_SET);
         return List.of(
                 mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, scripts),
                 mode.compare(Workload.topics(), 1, ServiceStore::onRedis, scripts),
@@ -38,13 +43,9 @@ public final class RedisFleets {
                         1,
                         fleet -> ServiceStore.onRedis(fleet).withMaps(),
                         scripts(ScriptStore::readingFields, ScriptStore::publishingFields)),
-                mode.compare(
-                        MapWorkloads.randomKeys(),
-                        3,
-                        RedisFleets::maps,
-                        List.of(
-                                new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start),
-                                COMPARE_AND_SET)),
+                mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, hashes),
+                mode.compare(MapWorkloads.randomArrivals(50), 1, RedisFleets::maps, hashes),
+                mode.compare(MapWorkloads.randomArrivals(99), 1, RedisFleets::maps, hashes),
                 mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
                 mode.compare(Workload.state(), 100, ServiceStore::onRedis, scripts),
                 mode.compare(
@@ -90,6 +91,7 @@ public final class RedisFleets {
     /** Returns the comparisons of Redis mode with other libraries. */
     public static List<Comparison> libraries(Mode mode) {
         List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
+                REPLICATED,
                 new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing),
                 new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing),
                 new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached),

@@ -10,12 +10,27 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** The distsync contender. */
-public record ServiceMap(SyncMap<AppState> map) implements SharedMap {
+/** The distsync contender. Its service closes the replica. */
+public record ServiceMap(SyncMap<AppState> map, boolean hasReplica) implements SharedMap {
+
+    /** The name of the second contender in each comparison of maps. */
+    public static final String WITH_REPLICA = "distsync with a replica";
 
     /** Returns the map of a new service for each node. */
     public static Supplier<SharedMap> of(Supplier<SyncService> services) {
-        return () -> new ServiceMap(services.get().map(Topic.of(AppState.class)));
+        return () -> new ServiceMap(services.get().map(Topic.of(AppState.class)), false);
+    }
+
+    /** As {@link #of}, but each node opens a replica before the measurement. */
+    public static Supplier<SharedMap> replicated(Supplier<SyncService> services) {
+        return () -> new ServiceMap(services.get().map(Topic.of(AppState.class)), true);
+    }
+
+    @Override
+    public void preload() {
+        if (hasReplica) {
+            map.replicaAsync().join();
+        }
     }
 
     @Override

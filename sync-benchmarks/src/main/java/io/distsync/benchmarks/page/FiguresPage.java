@@ -102,12 +102,18 @@ public final class FiguresPage {
                         "idle",
                         IdleCost.HEADER,
                         IdleCost.measure().stream().map(IdleCost::markdown));
-            case KEYS ->
+            case KEYS -> {
                 fill(
                         PERFORMANCE,
                         "keys",
-                        FleetRow.HEADER,
-                        fleets.randomKeys().stream().map(FleetRow::markdown));
+                        MapTable.HEADER,
+                        fleets.randomKeys().stream().flatMap(MapTable::rows));
+                fill(
+                        PERFORMANCE,
+                        "arrivals",
+                        MapTable.HEADER,
+                        fleets.randomArrivals().stream().flatMap(MapTable::rows));
+            }
             case LIBRARIES -> writeLibraries();
         }
     }
@@ -115,9 +121,17 @@ public final class FiguresPage {
     private void writeLibraries() throws IOException {
         LibraryTable table = fleets.libraries();
         fill(PERFORMANCE, "libraries", LibraryTable.HEADER, table.medians());
-        fill(PERFORMANCE, "speed-ups", LibraryTable.HEADER, table.speedUps());
-        fill(Path.of("README.md"), "libraries", LibraryTable.HEADER, table.medians());
-        fill(Path.of("README.zh-CN.md"), "libraries", LibraryTable.CHINESE_HEADER, table.medians());
+        fill(PERFORMANCE, "speed-ups", LibraryTable.SPEED_UP_HEADER, table.speedUps());
+        fill(
+                Path.of("README.md"),
+                "libraries",
+                LibraryTable.HEADER,
+                table.summary("Best library", "Best hand-written Lua script"));
+        fill(
+                Path.of("README.zh-CN.md"),
+                "libraries",
+                LibraryTable.CHINESE_HEADER,
+                table.summary("最快的库", "最快的手写 Lua 脚本"));
     }
 
     private void writeMaps() throws IOException {

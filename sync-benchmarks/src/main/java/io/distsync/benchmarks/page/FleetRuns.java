@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /** Measures the fleets of the manual in this JVM, 1 ms from their stores. Each comparison belongs to one table. */
 final class FleetRuns {
@@ -61,15 +62,22 @@ final class FleetRuns {
                 measure(find(LIBRARIES + "listener", 1, DELAY), brief));
     }
 
-    List<FleetRow> randomKeys() {
-        List<FleetRow> rows = new ArrayList<>();
+    List<Figures> randomKeys() {
+        List<Figures> rows = new ArrayList<>();
         for (String name : RANDOM_KEYS) {
             new Rounds(0, 15, turn).run(find(name, 3, Duration.ZERO));
             for (int nodes : List.of(1, 3, 10)) {
-                rows.add(new FleetRow(nodes, measure(find(name, nodes, DELAY), new Rounds(5, 5, turn))));
+                rows.add(measure(find(name, nodes, DELAY), new Rounds(5, 5, turn)));
             }
         }
         return rows;
+    }
+
+    /** Follows {@link #randomKeys}, which gets the code compiled. */
+    List<Figures> randomArrivals() {
+        return Stream.of(50, 99)
+                .map(percentile -> measure(find("redis-arrivals-" + percentile, 1, DELAY), new Rounds(2, 5, turn)))
+                .toList();
     }
 
     List<FleetRow> singleNodes() {

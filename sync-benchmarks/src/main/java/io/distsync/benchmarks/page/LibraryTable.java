@@ -1,11 +1,11 @@
 package io.distsync.benchmarks.page;
 
-import io.distsync.benchmarks.runner.Contender;
 import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Spread;
-import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Comparator;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,31 +21,61 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
             | 方案 | 单线程 | 热点 key | 随机 key | 监听延迟 |
             |---|---|---|---|---|""";
 
-    /** Returns the medians of all contenders. That of a peer is bold if it is better than that of distsync. */
+    static final String SPEED_UP_HEADER = """
+            | Contender | One thread | Hot key | Random keys | Listener | Random keys with a replica |
+            |---|---|---|---|---|---|""";
+
+    /** Returns the medians of all contenders. That of a peer is bold if it is better than that of distsync without a replica. */
     Stream<String> medians() {
-        return rows(
-                0,
-                (figures, contender) ->
-                        wins(figures, contender) ? "**" + figures.median(contender) + "**" : figures.median(contender));
+        return contendersFrom(0)
+                .map(contender -> row(
+                        nameOf(contender),
+                        figures -> contender >= MapTable.FIRST_PEER && speed(figures, contender) > speed(figures, 0)
+                                ? "**" + figures.median(contender) + "**"
+                                : figures.median(contender)));
     }
 
     /** Returns the speed-ups of distsync against each peer. */
     Stream<String> speedUps() {
-        return rows(1, (figures, peer) -> MeasuredRow.cell(figures.speedUps(peer)));
+        return contendersFrom(MapTable.FIRST_PEER)
+                .map(peer -> row(nameOf(peer), figures -> MapTable.speedUp(figures, 0, peer)) + " "
+                        + MapTable.speedUp(randomKeys, MapTable.REPLICA, peer) + " |");
     }
 
-    private static boolean wins(Figures figures, int contender) {
-        double own = Spread.of(figures.values().get(contender)).median();
-        double distsync = Spread.of(figures.values().get(0)).median();
-        return figures.comparison().metric() == Metric.RATE ? own > distsync : own < distsync;
+    /** Returns the rows of a README: distsync, the best library that runs the update in the application, and the best script. */
+    Stream<String> summary(String library, String script) {
+        return Stream.of(
+                row(nameOf(0), figures -> figures.median(0)),
+                row(
+                        library,
+                        figures -> best(figures, name -> !name.startsWith("Lua") && !name.contains("EntryProcessor"))),
+                row(script, figures -> best(figures, name -> name.startsWith("Lua"))));
     }
 
-    private Stream<String> rows(int first, BiFunction<Figures, Integer, String> cell) {
-        List<Contender> contenders = singleThread.comparison().contenders();
-        return IntStream.range(first, contenders.size())
-                .mapToObj(row -> Stream.of(singleThread, hotKey, randomKeys, listener)
-                        .map(figures -> cell.apply(figures, row))
-                        .collect(Collectors.joining(
-                                " | ", "| " + contenders.get(row).name() + " | ", " |")));
+    private String best(Figures figures, Predicate<String> names) {
+        return contendersFrom(MapTable.FIRST_PEER)
+                .filter(peer -> names.test(nameOf(peer)))
+                .max(Comparator.comparingDouble(peer -> speed(figures, peer)))
+                .map(figures::median)
+                .orElseThrow();
+    }
+
+    private static double speed(Figures figures, int contender) {
+        double median = Spread.of(figures.values().get(contender)).median();
+        return figures.comparison().metric() == Metric.RATE ? median : 1 / median;
+    }
+
+    private Stream<Integer> contendersFrom(int first) {
+        return IntStream.range(first, singleThread.values().size()).boxed();
+    }
+
+    private String nameOf(int contender) {
+        return singleThread.comparison().contenders().get(contender).name();
+    }
+
+    private String row(String name, Function<Figures, String> cell) {
+        return Stream.of(singleThread, hotKey, randomKeys, listener)
+                .map(cell)
+                .collect(Collectors.joining(" | ", "| " + name + " | ", " |"));
     }
 }

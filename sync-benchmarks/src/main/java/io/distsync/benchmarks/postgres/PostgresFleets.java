@@ -63,8 +63,9 @@ public final class PostgresFleets {
                         MapWorkloads.randomKeys(),
                         3,
                         services.andThen(ServiceMap::of),
-                        "SELECT and UPDATE",
-                        nodes(OptimisticTable::open)),
+                        List.of(
+                                new Mode.Peer<>(ServiceMap.WITH_REPLICA, services.andThen(ServiceMap::replicated)),
+                                new Mode.Peer<>("SELECT and UPDATE", nodes(OptimisticTable::open)))),
                 mode.compare(Workload.quiet(), 3, states, "FOR UPDATE", rows),
                 mode.compare(
                         Workload.quiet("joined", "Beside transactions", 2), 2, this::firstJoins, "FOR UPDATE", rows),

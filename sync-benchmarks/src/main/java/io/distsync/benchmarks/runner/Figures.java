@@ -55,7 +55,12 @@ public record Figures(Comparison comparison, List<List<Double>> values, List<Cos
 
     /** Returns how many times as fast distsync is as a peer. */
     public Spread speedUps(int peer) {
-        return comparison.metric().speedUps(values.get(0), values.get(peer));
+        return speedUps(0, peer);
+    }
+
+    /** Returns how many times as fast one contender is as another. */
+    public Spread speedUps(int contender, int peer) {
+        return comparison.metric().speedUps(values.get(contender), values.get(peer));
     }
 
     private String speedUp(int peer) {

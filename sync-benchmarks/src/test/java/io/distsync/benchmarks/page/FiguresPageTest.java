@@ -69,18 +69,46 @@ class FiguresPageTest {
 
     @Test
     void libraryTableMarksHigherRatesAndShorterTimesOfThePeers() {
-        Figures rates = fleet().figures();
-        Figures times = new Figures(
-                new Comparison(
-                        "listener", "Listener", Metric.TIME, rates.comparison().contenders()),
-                List.of(List.of(2e6), List.of(4e6), List.of(1e6)),
-                List.of());
+        assertThat(libraries().medians())
+                .contains(
+                        "| distsync with a replica | 3/s | 3/s | 3/s | 0.003 µs |",
+                        "| Redisson | 1/s | 1/s | 1/s | **0.001 µs** |",
+                        "| Lua | **8/s** | **8/s** | **8/s** | 0.008 µs |");
+    }
 
-        assertThat(new LibraryTable(rates, rates, rates, times).medians())
+    @Test
+    void summaryHasTheBestLibraryOfEachWorkloadThatRunsInTheApplication() {
+        assertThat(libraries().summary("library", "script"))
                 .containsExactly(
-                        "| distsync | 200/s | 200/s | 200/s | 2 ms |",
-                        "| fast | **400/s** | **400/s** | **400/s** | 4 ms |",
-                        "| slow | 50/s | 50/s | 50/s | **1 ms** |");
+                        "| distsync | 2/s | 2/s | 2/s | 0.002 µs |",
+                        "| library | 4/s | 4/s | 4/s | 0.001 µs |",
+                        "| script | 8/s | 8/s | 8/s | 0.008 µs |");
+    }
+
+    @Test
+    void speedUpsReferToDistsyncWithoutAndWithAReplica() {
+        assertThat(MapTable.rows(libraries().randomKeys()))
+                .contains("|  | Hazelcast | 4/s | 2.5 | 0.5 (0.5–0.5) | 0.75 (0.75–0.75) |");
+    }
+
+    private static LibraryTable libraries() {
+        List<Contender> contenders =
+                named("distsync", "distsync with a replica", "Redisson", "Hazelcast", "EntryProcessor", "Lua");
+        List<List<Double>> values =
+                Stream.of(2.0, 3.0, 1.0, 4.0, 9.0, 8.0).map(List::of).toList();
+        List<Cost> costs = Collections.nCopies(values.size(), new Cost(10, 25, 0, 3, 0, 1, List.of()));
+        Figures rates = new Figures(new Comparison("keys", "Keys", Metric.RATE, contenders), values, costs);
+        return new LibraryTable(
+                rates,
+                rates,
+                rates,
+                new Figures(new Comparison("listener", "Listener", Metric.TIME, contenders), values, costs));
+    }
+
+    private static List<Contender> named(String... names) {
+        return Stream.of(names)
+                .map(name -> new Contender(name, fixture -> Trial.ofRate(List.of(), count -> {})))
+                .toList();
     }
 
     @Test
@@ -144,9 +172,7 @@ class FiguresPageTest {
     }
 
     private static FleetRow fleet() {
-        List<Contender> contenders = Stream.of("distsync", "fast", "slow")
-                .map(name -> new Contender(name, fixture -> Trial.ofRate(List.of(), count -> {})))
-                .toList();
+        List<Contender> contenders = named("distsync", "fast", "slow");
         Cost low = new Cost(10, 25, 0, 3, 0, 12_300_000, List.of());
         Cost high = new Cost(10, 90, 0, 3, 2, 6_000_000_000L, List.of());
         return new FleetRow(
