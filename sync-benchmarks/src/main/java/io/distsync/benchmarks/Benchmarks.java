@@ -10,7 +10,6 @@ import io.distsync.benchmarks.page.FiguresPage;
 import io.distsync.benchmarks.postgres.PostgresComparisons;
 import io.distsync.benchmarks.postgres.PostgresFleets;
 import io.distsync.benchmarks.raft.RaftComparisons;
-import io.distsync.benchmarks.raft.RaftFleets;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.state.StateComparisons;
@@ -56,7 +55,6 @@ public final class Benchmarks {
                         RedisFleets.all(new Mode("redis", "Redis", nodes, delay)),
                         PostgresFleets.all(new Mode("postgres", "PostgreSQL", nodes, delay)),
                         RedisFleets.withKafka(new Mode("kafka", "Kafka", nodes, delay)),
-                        RaftFleets.all(new Mode("raft", "Raft", nodes, delay)),
                         RedisFleets.libraries(new Mode("libraries", "libraries", nodes, delay)))
                 .flatMap(List::stream)
                 .toList();

@@ -22,7 +22,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                                           runs them, by default with 5 rounds of 1000 ms
                    maps [MODE...] [--entries N] [--rounds N]
                                           listens to large maps, by default of 1000000 entries in 3 rounds
-              PART         sizes, maps, delay, nodes, fleet, loopback, overload, idle, keys or libraries (default: all)
+              PART         sizes, maps, delay, nodes, loopback, overload, keys or libraries (default: all)
               MODE         redis, kafka or postgres (default: all)
               --percent N  scales the duration of the page's comparisons (default: 100)
               --mode M     limits the part loopback to redis, kafka, postgresql, raft or local (default: all)
@@ -34,7 +34,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
               --nodes N    nodes of each fleet (default: depends on the comparison)
               --delay N    milliseconds added to each round trip of a fleet (default: 1)""";
 
-    /** A turn is long enough for several operations of each of 100 nodes. */
+    /** A turn is long enough for several operations of each of 30 nodes. */
     private static final List<String> FLEET_DEFAULTS = List.of("--rounds", "5", "--millis", "1000");
 
     static CommandLine parse(List<Comparison> available, List<String> arguments) {

@@ -28,11 +28,8 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 @Timeout(300)
 class BenchmarksSmokeTest {
 
-    /** The delayed PostgreSQL comparisons repeat the others behind a proxy, so one of them is enough. */
     static Stream<Named<Comparison>> comparisons() {
-        return Benchmarks.all().stream()
-                .filter(comparison -> !comparison.name().matches("postgres-1ms-(?!listener).*"))
-                .map(comparison -> Named.of(comparison.name(), comparison));
+        return Benchmarks.all().stream().map(comparison -> Named.of(comparison.name(), comparison));
     }
 
     @ParameterizedTest

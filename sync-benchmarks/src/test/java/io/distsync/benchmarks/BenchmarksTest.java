@@ -57,7 +57,7 @@ class BenchmarksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"postgres-*, 20", "postgres-0ms-*, 10", "postgres-*-lock, 2", "postgres-0ms-lock, 1", "lock, 1"})
+    @CsvSource({"postgres-*, 10", "postgres-0ms-*, 9", "postgres-*-to-kafka, 2", "postgres-0ms-lock, 1", "lock, 1"})
     void asteriskInANameMatchesAnyText(String name, int matches) {
         assertThat(CommandLine.parse(Benchmarks.all(), List.of(name)).comparisons())
                 .hasSize(matches);

@@ -23,21 +23,13 @@ public final class EventComparisons {
 
     /** Returns the comparisons in the order of the table. */
     public static List<Comparison> all() {
-        return List.of(
-                new Comparison(
-                        "events",
-                        "50 threads append to 50 streams",
-                        Metric.RATE,
-                        List.of(
-                                contender("distsync", ServiceJournal::onRedis, 50),
-                                contender("script", ScriptJournal::start, 50))),
-                new Comparison(
-                        "events-streams",
-                        "50 threads, 1,000 streams",
-                        Metric.RATE,
-                        List.of(
-                                contender("distsync", ServiceJournal::onRedis, 1_000),
-                                contender("script", ScriptJournal::start, 1_000))));
+        return List.of(new Comparison(
+                "events",
+                "50 threads append to 50 streams",
+                Metric.RATE,
+                List.of(
+                        contender("distsync", ServiceJournal::onRedis, 50),
+                        contender("script", ScriptJournal::start, 50))));
     }
 
     private static Contender contender(String name, Function<Fixture, Journal> journal, int streams) {

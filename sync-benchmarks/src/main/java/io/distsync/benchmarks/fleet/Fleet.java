@@ -21,13 +21,11 @@ import java.util.stream.Stream;
  */
 public final class Fleet extends Fixture {
 
-    private record Route(int port, Duration delay) {}
-
     private final Fixture comparison;
     private final int size;
-    private final Map<Route, CountingProxy> proxies = new HashMap<>();
+    private final Map<Integer, CountingProxy> proxies = new HashMap<>();
     private final Meter meter = new Meter(proxies.values());
-    private Duration delay;
+    private final Duration delay;
 
     Fleet(Fixture comparison, int size, Duration delay) {
         this.comparison = comparison;
@@ -49,15 +47,9 @@ public final class Fleet extends Fixture {
         return Stream.generate(node).limit(size).toList();
     }
 
-    /** Doubles the delay for the nodes that connect from now on. */
-    void moveAway() {
-        delay = delay.multipliedBy(2);
-    }
-
     @Override
     public int route(int port, Protocol protocol) {
-        CountingProxy proxy =
-                proxies.computeIfAbsent(new Route(port, delay), route -> own(CountingProxy.to(port, protocol)));
+        CountingProxy proxy = proxies.computeIfAbsent(port, route -> own(CountingProxy.to(port, protocol)));
         proxy.delay(delay);
         return proxy.port();
     }

@@ -44,7 +44,7 @@ final class Meter {
             }
             slowestNanos.accumulate(nanos);
             share.increment();
-            count(1);
+            operations.add(1);
         };
     }
 
@@ -62,17 +62,8 @@ final class Meter {
         }
     }
 
-    /** Counts operations that cause traffic, but whose time is of no interest. */
-    void count(double number) {
-        operations.add(number);
-    }
-
     long slowestNanos() {
         return slowestNanos.get();
-    }
-
-    int connections() {
-        return proxies.stream().mapToInt(CountingProxy::connections).sum();
     }
 
     /** Returns a trial that also reports its cost. */

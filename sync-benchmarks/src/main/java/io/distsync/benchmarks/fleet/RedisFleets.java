@@ -14,7 +14,6 @@ import io.distsync.benchmarks.state.ScriptStore;
 import io.distsync.benchmarks.state.ServiceStore;
 import io.distsync.benchmarks.state.Store;
 import io.distsync.testsupport.redis.RedisServer;
-import io.lettuce.core.api.sync.RedisCommands;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,22 +45,7 @@ public final class RedisFleets {
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, hashes),
                 mode.compare(MapWorkloads.randomArrivals(50), 1, RedisFleets::maps, hashes),
                 mode.compare(MapWorkloads.randomArrivals(99), 1, RedisFleets::maps, hashes),
-                mode.compare(Workload.quiet(), 3, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
-                mode.compare(Workload.state(), 100, ServiceStore::onRedis, scripts),
-                mode.compare(
-                        Workload.counter(),
-                        1,
-                        fleet -> Counters.of(fleet, services(fleet)),
-                        "INCRBY",
-                        RedisFleets::counters),
-                mode.compare(
-                        Workload.event(),
-                        100,
-                        fleet -> EventStream.store(fleet, services(fleet)),
-                        "XADD and PUBLISH",
-                        ScriptStore::publishing),
-                mode.compare(Workload.connecting(), 1, ServiceStore::onRedis, "GET and script", ScriptStore::reading),
-                mode.compare(Workload.idle(), 30, ServiceStore::onRedis, "SUBSCRIBE", ScriptStore::publishing));
+                mode.compare(Workload.state(), 30, ServiceStore::onRedis, scripts));
     }
 
     /** Returns the comparisons of Kafka mode. Only the connections to Redis pass the proxy. */
@@ -71,21 +55,7 @@ public final class RedisFleets {
                 new Mode.Peer<>("script and send", KafkaStore::remembering));
         return List.of(
                 mode.compare(Workload.singleThread(), 1, KafkaStore::service, senders),
-                mode.compare(Workload.topics(), 1, fleet -> KafkaStore.service(fleet, Workload.TOPICS), senders),
-                mode.compare(Workload.quiet(), 3, KafkaStore::service, "GET, script and wait", KafkaStore::waiting),
-                mode.compare(Workload.state(), 30, KafkaStore::service, "GET, script and wait", KafkaStore::waiting),
-                mode.compare(
-                        Workload.counter(),
-                        1,
-                        fleet -> Counters.of(fleet, KafkaStore.services(fleet)),
-                        "INCRBY",
-                        RedisFleets::counters),
-                mode.compare(
-                        Workload.event(),
-                        30,
-                        fleet -> EventStream.store(fleet, KafkaStore.services(fleet)),
-                        "GET, script and wait",
-                        KafkaStore::waiting));
+                mode.compare(Workload.topics(), 1, fleet -> KafkaStore.service(fleet, Workload.TOPICS), senders));
     }
 
     /** Returns the comparisons of Redis mode with other libraries. */
@@ -127,14 +97,5 @@ public final class RedisFleets {
     private static Supplier<SyncService> services(Fleet fleet) {
         RedisServer redis = fleet.startRedis();
         return () -> fleet.service(fleet.backend(redis));
-    }
-
-    private static Store counters(Fleet fleet) {
-        RedisServer redis = fleet.startRedis();
-        return new Counters(() -> {
-            RedisCommands<String, String> commands =
-                    fleet.lettuce(redis).connect().sync();
-            return delta -> commands.incrby("visits", delta);
-        });
     }
 }

@@ -29,13 +29,11 @@ public final class LockComparisons {
         Product distsync = new Product("distsync", (fixture, redis) -> ServiceLock.on(fixture, fixture.backend(redis)));
         Product redisson = new Product(
                 "RLock", (fixture, redis) -> RedissonLock.of(fixture.redisson(redis), RedissonClient::getLock));
-        Product fair = new Product(
-                "RFairLock", (fixture, redis) -> RedissonLock.of(fixture.redisson(redis), RedissonClient::getFairLock));
+
         Product script = new Product("SET NX", ScriptLock::connect);
         return List.of(
                 comparison("lock", "1 thread locks and unlocks", 1, 1, distsync, redisson, script),
-                comparison("lock-contended", "50 threads, one lock", 1, 50, distsync, redisson, fair),
-                comparison("lock-nodes", "5 nodes × 10 threads, one lock", 5, 10, distsync, redisson));
+                comparison("lock-contended", "50 threads, one lock", 1, 50, distsync, redisson));
     }
 
     private static Comparison comparison(

@@ -2,7 +2,6 @@ package io.distsync.benchmarks.page;
 
 import io.distsync.benchmarks.map.MapFigures;
 import io.distsync.benchmarks.runner.Checks;
-import io.distsync.benchmarks.runner.Figures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -22,9 +21,8 @@ public final class FiguresPage {
     private static final Path PAGES = Path.of("docs", "operations");
     private static final Path PERFORMANCE = PAGES.resolve("performance.md");
     private static final Path SIZING = PAGES.resolve("sizing.md");
-    private static final Path FLEETS = Path.of("sync-benchmarks", "README.md");
-    private static final Path RESULTS = FLEETS.resolveSibling("RESULTS.md");
-    private static final Path CHARTS = FLEETS.resolveSibling("charts");
+    private static final Path RESULTS = Path.of("sync-benchmarks", "RESULTS.md");
+    private static final Path CHARTS = RESULTS.resolveSibling("charts");
 
     /**
      * The tables that can be measured alone. The sizes and the maps come first, because they need an otherwise unused heap.
@@ -35,10 +33,8 @@ public final class FiguresPage {
         MAPS,
         DELAY,
         NODES,
-        FLEET,
         LOOPBACK,
         OVERLOAD,
-        IDLE,
         KEYS,
         LIBRARIES;
 
@@ -75,9 +71,7 @@ public final class FiguresPage {
 
     /** Measures a part, and rewrites its tables and charts. A failed measurement leaves them unchanged. */
     public void write(Part part) throws IOException {
-        if (part == Part.FLEET || part == Part.IDLE) {
-            Row.ALL.forEach(Row::select); // fails at once without etcd
-        }
+
         switch (part) {
             case SIZES -> fill(SIZING, "sizes", Footprints.HEADER, Footprints.measure().stream());
             case MAPS -> writeMaps();
@@ -88,20 +82,10 @@ public final class FiguresPage {
                         FleetRow.HEADER,
                         fleets.singleNodes().stream().map(FleetRow::markdown));
             case NODES -> writeNodes();
-            case FLEET ->
-                fill(
-                        FLEETS,
-                        "fleets",
-                        Figures.COST_HEADER,
-                        fleets.others().stream().map(Figures::costRows));
+
             case LOOPBACK -> writeLoopback();
             case OVERLOAD -> writeOverload();
-            case IDLE ->
-                fill(
-                        RESULTS,
-                        "idle",
-                        IdleCost.HEADER,
-                        IdleCost.measure().stream().map(IdleCost::markdown));
+
             case KEYS -> {
                 fill(
                         PERFORMANCE,
@@ -160,7 +144,7 @@ public final class FiguresPage {
                         .flatMap(List::stream)
                         .filter(peak -> inTable.contains(peak.factor()))
                         .map(Peak.Result::markdown));
-        Files.writeString(PAGES.resolve("performance-overload.svg"), Charts.byLoad(inChart));
+        Files.writeString(CHARTS.resolve("overload.svg"), Charts.byLoad(inChart));
     }
 
     private List<Peak.Result> peaks(Peak.Client client, List<Double> factors) {

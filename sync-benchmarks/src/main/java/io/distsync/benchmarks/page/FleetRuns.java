@@ -110,17 +110,6 @@ final class FleetRuns {
         return ROOMY.stream().map(name -> row(name, 30, rounds())).toList();
     }
 
-    /** Measures what the other tables lack. That includes the state on Redis, which has 100 nodes here. */
-    List<Figures> others() {
-        return Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
-                .filter(comparison -> !SINGLE_NODES.contains(comparison.name()) && !ROOMY.contains(comparison.name()))
-                .filter(comparison -> !List.of(POSTGRES_STATE, POSTGRES_LOCK).contains(comparison.name()))
-                .filter(comparison -> !RANDOM_KEYS.contains(comparison.name())
-                        && !comparison.name().startsWith(LIBRARIES))
-                .map(comparison -> run(comparison.withFirstPeers(1), rounds()))
-                .toList();
-    }
-
     /** A size that only the chart shows needs only the first peer. */
     private List<FleetRow> rows(String name, List<Integer> sizes) {
         return sizes.stream()

@@ -63,12 +63,6 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
             of(STAGED, "PostgreSQL", "postgres-0ms-outbox", "INSERT"),
             of("Cache hit", "any", "cache-hit", "Caffeine"));
 
-    /** The rows whose nodes also serve to measure the idle cost. */
-    static final List<Row> IDLE = ALL.stream()
-            .filter(row -> row.workload.equals(LISTENER))
-            .map(Row::withLastPeer)
-            .toList();
-
     private static Row of(String workload, String mode, String comparison, String... peers) {
         return new Row(workload, mode, comparison, List.of(peers));
     }
@@ -92,10 +86,6 @@ record Row(String workload, String mode, String comparison, List<String> peers) 
     /** Returns the start of this row's line in the table. */
     String firstCells() {
         return "| %s | %s |".formatted(workload, mode);
-    }
-
-    private Row withLastPeer() {
-        return of(workload, mode, comparison, peers.get(peers.size() - 1));
     }
 
     /** Returns whether this row is the first in the JVM of its mode. */

@@ -9,6 +9,8 @@ import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Trial;
 import io.distsync.event.Expected;
 import io.distsync.transaction.jdbc.JdbcTransactions;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,6 +21,8 @@ final class OutboxTransactions {
 
     private static final int THREADS = 16;
     private static final Duration WORK = Duration.ofMillis(5);
+    private static final String ORDERS =
+            "CREATE TABLE orders (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, article text NOT NULL)";
 
     private OutboxTransactions() {}
 
@@ -34,7 +38,7 @@ final class OutboxTransactions {
                 stream -> pool.run(connection -> {
                     connection.setAutoCommit(false);
                     transactions.execute(connection, transaction -> {
-                        OrderTransactions.insertOrder(connection);
+                        insertOrder(connection);
                         long version =
                                 transaction.stage(journal.store(), stream, Expected.any(), List.of(ItemAdded.SAMPLE));
                         Checks.pause(WORK);
@@ -50,7 +54,7 @@ final class OutboxTransactions {
                 pool,
                 new InsertJournal(pool),
                 stream -> pool.inTransaction(connection -> {
-                    OrderTransactions.insertOrder(connection);
+                    insertOrder(connection);
                     InsertJournal.insert(connection, stream, ItemAdded.SAMPLE);
                     Checks.pause(WORK);
                 }));
@@ -58,7 +62,7 @@ final class OutboxTransactions {
 
     private static Pool pool(Database database) {
         return new Database(database.fixture(), database.connections(), THREADS, THREADS)
-                .pool(OrderTransactions.TABLE, InsertJournal.TABLE);
+                .pool(ORDERS, InsertJournal.TABLE);
     }
 
     private static Trial trial(Pool pool, Journal journal, Consumer<String> order) {
@@ -77,5 +81,9 @@ final class OutboxTransactions {
                             streams.stream().mapToLong(journal::length).sum(),
                             orders);
                 });
+    }
+
+    private static void insertOrder(Connection connection) throws SQLException {
+        Pool.execute(connection, "INSERT INTO orders (article) VALUES (?)", ItemAdded.SAMPLE.article());
     }
 }

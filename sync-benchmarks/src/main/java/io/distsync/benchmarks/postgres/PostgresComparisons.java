@@ -20,8 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The comparisons of PostgreSQL mode. Each workload runs directly on loopback as {@code postgres-0ms-NAME}, and through a
- * proxy that adds 1 ms to each round trip as {@code postgres-1ms-NAME}.
+ * The comparisons of PostgreSQL mode. Each runs on loopback as {@code postgres-0ms-NAME}. The handler that sends to Kafka also runs with 1 ms of delay.
  */
 public final class PostgresComparisons {
 
@@ -33,9 +32,9 @@ public final class PostgresComparisons {
 
     /** Returns the comparisons in the order of the table. */
     public static List<Comparison> all() {
-        return Stream.of(Duration.ZERO, Duration.ofMillis(1))
-                .map(PostgresComparisons::new)
-                .flatMap(PostgresComparisons::comparisons)
+        return Stream.concat(
+                        new PostgresComparisons(Duration.ZERO).comparisons(),
+                        Stream.of(new PostgresComparisons(Duration.ofMillis(1)).eventsToKafka()))
                 .toList();
     }
 
@@ -48,7 +47,6 @@ public final class PostgresComparisons {
                 lock("lock", "1 thread locks and unlocks", 1),
                 lock("lock-contended", "50 threads, one lock", 50).withFirstPeers(1), // ShedLock cannot wait
                 listener(),
-                transaction(),
                 outbox(),
                 eventsToKafka());
     }
@@ -92,15 +90,6 @@ public final class PostgresComparisons {
                 Metric.TIME,
                 distsync(workload.compose(PostgresComparisons::serviceStore)),
                 contender("UPDATE with NOTIFY", workload.compose(NotifyingRow::store)));
-    }
-
-    private Comparison transaction() {
-        return comparison(
-                "transaction",
-                "1 thread commits a row, a state and an event",
-                Metric.RATE,
-                distsync(OrderTransactions::joined),
-                contender("by hand", OrderTransactions::byHand));
     }
 
     private Comparison outbox() {

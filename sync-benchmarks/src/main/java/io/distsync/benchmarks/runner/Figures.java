@@ -40,7 +40,7 @@ public record Figures(Comparison comparison, List<List<Double>> values, List<Cos
                         index == 0 ? comparison.workload() : "",
                         comparison.contenders().get(index).name(),
                         median(index),
-                        index == 0 && values.size() > 1 && comparison.metric() != Metric.CONNECTIONS ? speedUp(1) : "",
+                        index == 0 && values.size() > 1 ? speedUp(1) : "",
                         costs.get(index).cells());
     }
 

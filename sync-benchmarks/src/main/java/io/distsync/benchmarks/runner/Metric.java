@@ -10,10 +10,7 @@ public enum Metric {
     RATE,
 
     /** Nanoseconds per operation. */
-    TIME,
-
-    /** Open connections per node. */
-    CONNECTIONS;
+    TIME;
 
     /** Formats all figures of a contender. */
     String summary(List<Double> figures) {
@@ -49,7 +46,6 @@ public enum Metric {
         return switch (this) {
             case RATE -> millions ? new Unit(1e6, " million/s") : new Unit(1, "/s");
             case TIME -> millions ? new Unit(1e6, " ms") : new Unit(1e3, " µs");
-            case CONNECTIONS -> new Unit(1, " per node");
         };
     }
 

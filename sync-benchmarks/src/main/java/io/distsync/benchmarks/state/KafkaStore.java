@@ -13,7 +13,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -96,11 +95,6 @@ public final class KafkaStore {
         };
     }
 
-    /** Reads, runs a compare-and-set script, and waits for the broker. Concurrent updates may reach Kafka out of order. */
-    public static Store waiting(Fixture fixture) {
-        return script(fixture, Style.READING, 0, sent -> Checks.unchecked(sent::get));
-    }
-
     /** Takes two round trips to Redis, and does not wait for the broker. The producer has Kafka's default linger time. */
     public static Store reading(Fixture fixture) {
         return sending(fixture, Style.READING, DEFAULT_LINGER_MILLIS);
@@ -113,10 +107,7 @@ public final class KafkaStore {
 
     /** Does not wait for the broker. */
     static Store sending(Fixture fixture, Style style, int lingerMillis) {
-        return script(fixture, style, lingerMillis, sent -> {});
-    }
 
-    private static Store script(Fixture fixture, Style style, int lingerMillis, Consumer<Future<?>> afterSend) {
         RedisServer redis = fixture.startRedis();
         String broker = broker(fixture);
         return () -> {
@@ -129,11 +120,9 @@ public final class KafkaStore {
             return name -> {
                 String topic = style + "-" + name; // The contenders share the broker.
                 createTopic(broker, topic);
-                SharedState state = ScriptStore.broadcasting(
-                        commands,
-                        name,
-                        style,
-                        json -> afterSend.accept(producer.send(new ProducerRecord<>(topic, name, json))));
+                SharedState state = ScriptStore.broadcasting(commands, name, style, json -> {
+                    var unused = producer.send(new ProducerRecord<>(topic, name, json));
+                });
                 return new Broadcast(
                         state,
                         listeners -> follow(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The comparisons of updates, listeners and reads. */
+/** The comparisons of updates and listeners. */
 public final class StateComparisons {
 
     private static final Product REDIS = new Product("distsync", ServiceStore::onRedis);
@@ -20,8 +20,6 @@ public final class StateComparisons {
     private static final Product SCRIPT = new Product("script", ScriptStore::publishing);
     private static final Product SCRIPT_AND_SEND = new Product("script and send", KafkaStore::remembering);
     private static final Product GET_AND_SEND = new Product("GET, script and send", KafkaStore::reading);
-    private static final Product REDISSON_LOCK = new Product("Redisson", RedissonStore::locking);
-    private static final Product REDISSON_TOPIC = new Product("Redisson", RedissonStore::publishing);
     private static final Product ATOMIC = new Product("AtomicReference", fixture -> new AtomicStore());
     private static final Product MONITOR = new Product("synchronized", fixture -> new MonitorStore());
     private static final Product LOCAL_BEANS =
@@ -44,17 +42,12 @@ public final class StateComparisons {
                         "single-thread",
                         "1 thread updates a state",
                         Metric.RATE,
-                        run(singleThread, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK)),
+                        run(singleThread, REDIS, GET_AND_SCRIPT, SCRIPT)),
                 new Comparison(
                         "hot-key",
                         "50 threads update a state",
                         Metric.RATE,
-                        run(hotKey, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK)),
-                new Comparison(
-                        "hot-key-nodes",
-                        "4 nodes × 4 threads",
-                        Metric.RATE,
-                        run(store -> StateWorkloads.updates(store, 4, 4), REDIS, GET_AND_SCRIPT, REDISSON_LOCK)),
+                        run(hotKey, REDIS, GET_AND_SCRIPT, SCRIPT)),
                 new Comparison(
                         "topics-8",
                         "8 threads update 8 states",
@@ -95,23 +88,7 @@ public final class StateComparisons {
                                 listener,
                                 REDIS,
                                 SCRIPT,
-                                new Product(GET_AND_SCRIPT.name(), ScriptStore::readingAndPublishing),
-                                REDISSON_TOPIC)),
-                new Comparison(
-                        "fan-out",
-                        "8 nodes × 100 listeners",
-                        Metric.TIME,
-                        run(store -> StateWorkloads.propagation(store, 8, 100), REDIS, SCRIPT, REDISSON_TOPIC)),
-                new Comparison(
-                        "many-listeners",
-                        "Listeners on 10,000 topics",
-                        Metric.TIME,
-                        run(store -> StateWorkloads.manyTopics(store, 10_000), REDIS, SCRIPT, REDISSON_TOPIC)),
-                new Comparison(
-                        "read",
-                        "1 thread calls `fetchLatest`",
-                        Metric.RATE,
-                        run(StateWorkloads::reads, REDIS, new Product("GET", ScriptStore::reading), REDISSON_LOCK)),
+                                new Product(GET_AND_SCRIPT.name(), ScriptStore::readingAndPublishing))),
                 new Comparison(
                         "kafka-hot-key",
                         "50 threads, Kafka mode",

@@ -3,13 +3,11 @@ package io.distsync.benchmarks.state;
 import io.distsync.benchmarks.runner.Arrivals;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Trial;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -90,34 +88,6 @@ public final class StateWorkloads {
             writer.verify(updates);
             arrivals.verify();
         });
-    }
-
-    /** One node increments the topics in turn, and another node listens to all of them. */
-    static Trial manyTopics(Store store, int topics) {
-        Store.Node writer = store.connect();
-        Store.Node reader = store.connect();
-        Arrivals arrivals = new Arrivals();
-        List<SharedState> states = new ArrayList<>();
-        for (int topic = 0; topic < topics; topic++) {
-            states.add(writer.state(topic(topic)));
-            reader.state(topic(topic)).listen(List.of(arrivals.newListener()));
-        }
-        AtomicInteger next = new AtomicInteger();
-        return Trial.ofTime(() -> arrivals.time(1, states.get(next.getAndIncrement() % topics)::increment), updates -> {
-            for (int topic = 0; topic < topics; topic++) {
-                states.get(topic).verify(updates / topics + (topic < updates % topics ? 1 : 0));
-            }
-            arrivals.verify();
-        });
-    }
-
-    /** One thread reads a state that another node has written. */
-    static Trial reads(Store store) {
-        SharedState writer = store.connect().state(TOPIC);
-        writer.increment();
-        SharedState reader = store.connect().state(TOPIC);
-        return Trial.ofRate(
-                List.of(() -> Checks.requireEqual("counter", reader.fetch(), 1)), reads -> writer.verify(1));
     }
 
     private record CountedState(SharedState state, AtomicLong updates) {

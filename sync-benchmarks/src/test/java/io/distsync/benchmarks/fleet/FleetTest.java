@@ -1,20 +1,17 @@
 package io.distsync.benchmarks.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Rounds;
 import io.distsync.benchmarks.runner.Trial;
-import io.distsync.benchmarks.state.Store;
 import io.distsync.error.BackendUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -42,23 +39,6 @@ class FleetTest {
         });
 
         assertThat(figures.costs().get(0).failures()).isEqualTo(8);
-    }
-
-    @Test
-    void wrongResultOfACounterFailsTheRunDespiteTheRightSum() {
-        AtomicLong sum = new AtomicLong();
-        Store counters = new Counters(() -> sum::getAndAdd);
-
-        assertThatThrownBy(() -> run(Workload.state(), counters))
-                .rootCause()
-                .hasMessageContaining("consecutive results");
-    }
-
-    @Test
-    void lostUpdateOfAQuietNodeFailsTheRun() {
-        Store separate = new Counters(() -> new AtomicLong()::addAndGet);
-
-        assertThatThrownBy(() -> run(Workload.quiet(), separate)).rootCause().hasMessageContaining("counter is");
     }
 
     private Figures runUnevenNodes(Runnable operation) {

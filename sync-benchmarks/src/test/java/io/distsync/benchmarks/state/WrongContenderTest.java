@@ -27,8 +27,6 @@ class WrongContenderTest {
     void correctContenderIsMeasured() {
         assertThat(measure(StateWorkloads.updates(store(), 2, 2))).isPositive();
         assertThat(measure(StateWorkloads.propagation(store(), 2, 2))).isNotNegative();
-        assertThat(measure(StateWorkloads.manyTopics(store(), 4))).isNotNegative();
-        assertThat(measure(StateWorkloads.reads(store()))).isPositive();
     }
 
     @Test
@@ -39,8 +37,6 @@ class WrongContenderTest {
                 .hasMessageStartingWith("Check failed: counter ");
         assertThatThrownBy(() -> measure(StateWorkloads.propagation(store(), 1, 1)))
                 .hasMessage("Check failed: counter is 5, expected 6");
-        assertThatThrownBy(() -> measure(StateWorkloads.manyTopics(store(), 2)))
-                .hasMessage("Check failed: counter is 2, expected 3");
     }
 
     @Test
@@ -57,17 +53,6 @@ class WrongContenderTest {
 
         assertThatThrownBy(() -> measure(StateWorkloads.propagation(store(), 1, 1)))
                 .hasMessageEndingWith("received 4 after 2");
-        assertThatThrownBy(() -> measure(StateWorkloads.manyTopics(store(), 2)))
-                .hasMessageEndingWith("received 4 after 2");
-    }
-
-    @Test
-    void wrongReadFailsTheRun() {
-        AtomicLong reads = new AtomicLong();
-        stored = counter -> reads.incrementAndGet() == 3 ? 0 : counter;
-
-        assertThatThrownBy(() -> measure(StateWorkloads.reads(store())))
-                .hasRootCauseMessage("Check failed: counter is 0, expected 1");
     }
 
     /** A turn without a duration runs each operation at least once. */
