@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -102,14 +103,24 @@ class WebSerializersTest {
     }
 
     @Test
+    void untypedLongThatBecomesTextIsReported() {
+        record Attributes(Map<String, Long> typed, Map<String, Object> untyped) {}
+        PayloadFormat<Attributes> format = JacksonCodec.using(longsAsText()).format(Attributes.class);
+
+        format.encode(new Attributes(Map.of("id", 5L), Map.of("count", 5)));
+        assertThat(logged.of(ALTERED)).isEmpty();
+
+        format.encode(new Attributes(Map.of(), Map.of("id", 5L)));
+        assertThat(logged.of(ALTERED)).singleElement().asString().contains("'untyped", "Long", "String");
+    }
+
+    @Test
     void additionToALongThatWasWrittenAsTextNamesTheCause() {
-        JsonMapper mapper = JsonMapper.builder()
-                .addModule(new SimpleModule().addSerializer(Long.class, ToStringSerializer.instance))
-                .build();
+
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncBackend remote = new SimulatedConnection(store, Duration.ZERO);
                 SyncService node = SyncService.builder(remote)
-                        .codec(JacksonCodec.using(mapper))
+                        .codec(JacksonCodec.using(longsAsText()))
                         .build()) {
             SyncMap<Long> stock = node.map(Topic.of("stock", Long.class));
             stock.put("tea", 5L);
@@ -119,5 +130,11 @@ class WebSerializersTest {
                     .hasMessageContainingAll("'tea'", "longs as text", "update(key");
             assertThat(stock.update("tea", count -> count + 1).value()).isEqualTo(6);
         }
+    }
+
+    private static JsonMapper longsAsText() {
+        return JsonMapper.builder()
+                .addModule(new SimpleModule().addSerializer(Long.class, ToStringSerializer.instance))
+                .build();
     }
 }

@@ -14,6 +14,11 @@ final class AlteredText extends ValueComparison {
 
     private AlteredText() {}
 
+    /** A long stays text where its declared type is {@code Object}. */
+    static boolean concerns(@Nullable Object written, @Nullable Object read) {
+        return (written instanceof String || written instanceof Long) && read instanceof String;
+    }
+
     /** Warns if the copy has another text than the value, and returns whether it has. The warning contains neither. */
     static boolean report(Object value, Object copy) {
         Difference difference = new AlteredText().compare(value, copy);
@@ -23,7 +28,7 @@ final class AlteredText extends ValueComparison {
         LogEvent.TYPE_TEXT_ALTERED
                 .on(log)
                 .log(
-                        "A serializer changes a text of {}, so the store does not have the value that was written: {}. Unless you intend that, mask the text"
+                        "A serializer changes a value of {}, so the store does not have the value that was written: {}. Unless you intend that, convert it"
                                 + " in a type of the web API, and store a type without that serializer",
                         value.getClass().getName(),
                         difference);
@@ -32,7 +37,7 @@ final class AlteredText extends ValueComparison {
 
     @Override
     boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
-        return !(written instanceof String && read instanceof String);
+        return !concerns(written, read);
     }
 
     @Override
@@ -48,6 +53,7 @@ final class AlteredText extends ValueComparison {
     }
 
     private static boolean isOfText(Difference difference) {
-        return difference.reason().equals(changed("", "").reason());
+        return difference.reason().equals(changed("", "").reason())
+                || difference.reason().equals(changed(0L, "").reason());
     }
 }

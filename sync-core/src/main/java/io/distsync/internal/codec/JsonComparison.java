@@ -44,7 +44,7 @@ final class JsonComparison extends ValueComparison {
 
     @Override
     boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
-        mayHaveAlteredText |= written instanceof String && read instanceof String;
+        mayHaveAlteredText |= AlteredText.concerns(written, read);
         if (written == null || read == null) {
             return haveSameJson(written, read); // null and an empty Optional
         }

@@ -121,6 +121,9 @@ final class IgnoredSettings {
 
     /** Only the configuration of a mode binds its properties, and that configuration yields to the application's beans. */
     private String whyUnbound(ConfigurationPropertyName name) {
+        if (isAmong(name, "cache.caches cache.defaults")) {
+            return "distsync has no such setting; a cache named a.b has options such as sync.cache.caches.[a.b].time-to-live";
+        }
         return origin != StoreOrigin.STARTER && isAmong(name, String.join(" ", modeNames))
                 ? ownBean()
                 : "distsync has no such setting";
@@ -160,6 +163,10 @@ final class IgnoredSettings {
                         "restore.minimum-epoch restore.lease-wait restore.timeout restore.application"
                                 + " restore.replace-bookkeeping",
                         "sync.restore.file is not set"),
+                new Rule(
+                        propertiesBeans("sync.streams-").isEmpty(),
+                        "streams",
+                        "the application is not a web application"),
                 new Rule(!imports, "config", "spring.config.import has no sync: location"),
                 new Rule(
                         propertiesBeans("sync.registry-").isEmpty(),

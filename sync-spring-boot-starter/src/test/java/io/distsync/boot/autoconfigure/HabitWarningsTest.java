@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -57,6 +58,7 @@ class HabitWarningsTest {
             name                                     | 'order:' + #id            | #{'order:' + #id}
             name                                     | order:#p0                 | order:#{#p0}
             name                                     | order:{id}                | order:#{#id}
+            name                                     | order:#{id}               | #id
             name                                     | "order "                  | white space
             lease                                    | 300                       | 300s
             spring.application.name                  | "shop "                   | white space
@@ -77,6 +79,14 @@ class HabitWarningsTest {
                 .singleElement()
                 .asString()
                 .contains(remedy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"caches.shop.deals.time-to-live", "caches.deals.ttl", "defaults.ttl"})
+    void unknownOptionOfACacheShowsTheRightForm(String setting, CapturedOutput output) {
+        start(Map.of("sync.cache." + setting, "10m"));
+
+        assertThat(output).contains("sync.cache.caches.[a.b].time-to-live");
     }
 
     @Test

@@ -208,6 +208,7 @@ class StartupReportTest {
         "sync.lock.leese=1s, distsync has no such setting",
         "sync.shards.groups.tenants.wieght=2, distsync has no such setting",
         "sync.prefix=shop:, sync.mode is not set",
+        "sync.streams.max-age=5m, the application is not a web application",
         "sync.heartbeat=2s, sync.mode is not set",
         "sync.redis.replicas=1, sync.mode is not set",
         "sync.raft.name=a, sync.mode is not set",

@@ -15,6 +15,8 @@ import org.springframework.expression.ParseException;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
@@ -27,6 +29,9 @@ final class LockName {
 
     /** A variable as {@code @Cacheable} or a request mapping names it. */
     private static final Pattern PLAIN_VARIABLE = Pattern.compile("\\{#?(\\w+)([\\w.]*)}|#(\\w+)([\\w.]*)");
+
+    /** The properties of {@link LockedCall}. */
+    private static final Set<String> ROOT_PROPERTIES = Set.of("method", "args", "target", "targetClass");
 
     private final String template;
     private final List<Expression> parts;
@@ -56,6 +61,7 @@ final class LockName {
         for (Expression part : parts) {
             if (part instanceof SpelExpression spel) {
                 checkVariables(spel.getAST(), variables, method);
+                checkMissingHash(template, spel.getAST(), variables, method);
             }
         }
         checkLiterals(template, parts, variables, method);
@@ -83,10 +89,30 @@ final class LockName {
         if (hasVariable) {
             boolean isExpression = parts.size() == 1 && template.matches(".*['+(\\[].*");
             SuspectSettings.report(
-                    "The lock name \"" + template + "\" of " + ClassUtils.getQualifiedMethodName(method),
+                    describe(template, method),
                     "its variable is plain text, so all values share one lock. Write \""
                             + (isExpression ? "#{" + template + "}" : meant) + "\"");
         }
+    }
+
+    /** Warns of a parameter that is written as a property of the root object. Only a call of the method fails for it. */
+    private static void checkMissingHash(String template, SpelNode node, Set<String> variables, Method method) {
+        if (node instanceof PropertyOrFieldReference property
+                && variables.contains(property.getName())
+                && !ROOT_PROPERTIES.contains(property.getName())) {
+            SuspectSettings.report(
+                    describe(template, method),
+                    "a call fails, because the parameter lacks its prefix. Write #" + property.getName()
+                            + " inside the braces");
+        }
+        int onRoot = node instanceof CompoundExpression ? 1 : node.getChildCount();
+        for (int i = 0; i < onRoot; i++) {
+            checkMissingHash(template, node.getChild(i), variables, method);
+        }
+    }
+
+    private static String describe(String template, Method method) {
+        return "The lock name \"" + template + "\" of " + ClassUtils.getQualifiedMethodName(method);
     }
 
     private static Set<String> variablesOf(Method method) {
