@@ -2,9 +2,9 @@
  * A backend that replicates its topics among the application's own nodes, on Apache Ratis. See {@link
  * io.distsync.backend.raft.RaftSyncBackend}.
  *
- * <p>The implementation has five parts:
+ * <p>Read the five parts of the implementation in this order:
  *
- * <ul>
+ * <ol>
  *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics}. {@code Compaction}
  *       stores a {@code StateSnapshot}, and {@code SnapshotSender} transfers it.
  *   <li>Calls: {@code StoreClient} validates them and {@code ReplicatedStore} admits them. {@code Proposer} and {@code
@@ -14,8 +14,9 @@
  *   <li>Operations: {@code RaftStoreAdmin} lists and loads topics. {@code RaftInventory} describes the members through {@code
  *       MemberCalls}. {@code OfflineExport} backs up the directory of a stopped member.
  *   <li>Server: {@code Supervisor} runs a {@code RatisServer} in a {@code MemberDirectory}, behind a {@code PortGuard}.
- *       {@code Recovery} checks the files first. {@code DiskWatch} and {@code StateWatch} report problems.
- * </ul>
+ *       {@code Recovery} checks the files first. {@code DiskWatch} and {@code StateWatch} report problems, and
+ *       {@code Liveness} decides whether the member is stale.
+ * </ol>
  */
 @NullMarked
 package io.distsync.backend.raft;

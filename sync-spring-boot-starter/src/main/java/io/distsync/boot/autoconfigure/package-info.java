@@ -1,4 +1,17 @@
-/** Spring Boot auto-configuration for the synchronisation service. */
+/**
+ * Spring Boot auto-configuration for the synchronisation service.
+ *
+ * <p>Read the implementation in this order:
+ *
+ * <ol>
+ *   <li>{@code SyncAutoConfiguration} creates the service from the {@code SyncProperties}.
+ *   <li>{@code ModeConfiguration} takes the backend from a {@code SyncModeProvider}.
+ *   <li>{@code InjectionConfiguration} provides handles and maps, and {@code ListenerConfiguration} starts the listener
+ *       methods.
+ *   <li>{@code RecipeConfiguration} and the subpackages provide the recipes.
+ *   <li>{@code SyncConfigurationFailureAnalyzer} explains a failed start.
+ * </ol>
+ */
 @NullMarked
 package io.distsync.boot.autoconfigure;
 
