@@ -49,7 +49,7 @@ let available = 0;
 
 const refresh = panel.poll('api/checkout', ({ ledger }) => {
   if (!ledger) {
-    setText($('checkout-hint'), 'In PostgreSQL mode, the row, the event and the stock of an order commit together. The README has the command.');
+    setText($('checkout-hint'), 'In PostgreSQL mode, the row, the event and the stock of an order commit together. Run mvn -Pcluster -Dmode=postgres to see it.');
     return;
   }
   if (!$('checkout-form')) {

@@ -42,16 +42,17 @@ class LogEventsTest {
                 .containsExactlyInAnyOrderElementsOf(
                         active.stream().map(DeclaredLogEvent::constant).toList());
 
-        StringBuilder table = new StringBuilder("| event | level | line | meaning |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| event | level | start of the line | meaning |\n|---|---|---|---|\n");
         for (DeclaredLogEvent event : active) {
             table.append("| `%s` | %s | `%s` | %s |%n"
-                    .formatted(
-                            event.id(),
-                            event.level(),
-                            statements.get(event.constant()).format().replaceAll("(\\{})+", "…"),
-                            event.meaning()));
+                    .formatted(event.id(), event.level(), startOf(statements.get(event.constant())), event.meaning()));
         }
         Repository.compare("docs/reference/log-events.md", "log lines", table.toString());
+    }
+
+    /** The first words identify a line. Its rest would repeat the meaning. */
+    private static String startOf(LogStatement statement) {
+        return statement.format().replaceAll("(\\{})+", "…").replaceFirst("^((?:\\S+ ){5}\\S+) .*", "$1");
     }
 
     @Test

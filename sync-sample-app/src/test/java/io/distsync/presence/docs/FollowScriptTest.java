@@ -66,9 +66,9 @@ class FollowScriptTest {
             return "<p>Notes</p>";
         }
 
-        @GetMapping(path = "/readme", produces = "text/html;charset=UTF-8")
-        String readme() {
-            return Repository.read("README.md").replaceFirst("(?s).*?```html(.*?)```.*", "$1");
+        @GetMapping(path = "/example", produces = "text/html;charset=UTF-8")
+        String example() {
+            return Repository.read("docs/start/existing-application.md").replaceFirst("(?s).*?```html(.*?)```.*", "$1");
         }
 
         @GetMapping("/visits/live")
@@ -154,8 +154,8 @@ class FollowScriptTest {
     }
 
     @Test
-    void pageOfTheReadmeShowsTheState() {
-        browser.visit("http://127.0.0.1:" + port + "/readme");
+    void pageOfTheManualShowsTheState() {
+        browser.visit("http://127.0.0.1:" + port + "/example");
         browser.awaitTrue("document.title === '1 CURRENT'");
     }
 

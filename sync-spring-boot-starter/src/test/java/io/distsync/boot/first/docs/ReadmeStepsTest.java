@@ -18,10 +18,10 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 
-/** Applies the steps of the README to an existing application. */
+/** Applies the steps of the README and its linked page to an existing application. */
 class ReadmeStepsTest {
 
-    private final String readme = Repository.read("README.md");
+    private final String readme = Repository.read("README.md") + Repository.read("docs/start/existing-application.md");
 
     @EnableCaching
     static class Caching {}
