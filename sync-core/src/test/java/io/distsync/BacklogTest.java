@@ -10,6 +10,7 @@ import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.read.ViewReader;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a backlog counts what it alone holds: no more, so that listeners miss nothing, and no less, so that the heap suffices. */
+@SlowTest
 class BacklogTest {
 
     private static final int BUDGET = 1_000_000;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.testsupport.tier.SlowTest;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Threads that write without a pause, 2 ms from the store, and the calls beside them. */
+@SlowTest
 class LoopingWritersTest extends ScriptedStoreTestBase {
 
     private static final UnaryOperator<Counter> INCREMENT = counter -> counter.plus(1);

@@ -8,9 +8,11 @@ import io.distsync.ScriptedBackend.Held;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.Test;
 
 /** Updates that start from a replica, on a store that loses or forgets something. */
+@SlowTest
 class ReplicatedUpdateFaultsTest extends ScriptedStoreTestBase {
 
     @Test

@@ -2,12 +2,14 @@ package io.distsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.tier.SlowTest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@SlowTest
 class UnclosedHandlesTest {
 
     private static final String EVENT = "sync.handle.leaked";

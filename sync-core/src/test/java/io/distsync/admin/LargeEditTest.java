@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SlowTest
 class LargeEditTest {
 
     private static final Topic<int[]> TOPIC = Topic.of("numbers", int[].class);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gives a node slow replies that do not stem from its load, in virtual time. {@link WindowReferenceTest} generates more of them. */
+@SlowTest
 class HealthyLoadTest {
 
     private final Simulation world = new Simulation(1);

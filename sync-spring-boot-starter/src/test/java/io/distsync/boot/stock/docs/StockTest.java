@@ -9,6 +9,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.internal.backend.SimulatedConnection;
+import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Runs the map of the README on two nodes. */
 @ExtendWith(OutputCaptureExtension.class)
+@SlowTest
 class StockTest {
 
     @Test
