@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @SlowTest
 class LoopingWritersTest extends ScriptedStoreTestBase {
 
-    private static final UnaryOperator<Counter> INCREMENT = counter -> counter.plus(1);
     private static final Executor WIRE = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS, Runnable::run);
     private static final int THREADS = 8;
     private static final int ROUNDS = 40;
@@ -67,12 +65,12 @@ class LoopingWritersTest extends ScriptedStoreTestBase {
     @DisplayName("S33: asynchronous calls keep their order beside loops and conflicts")
     void asynchronousCallsKeepTheirOrder() {
         SyncMap<Counter> rival = nodes.open().map(topic);
-        long looped = besideLoops(() -> map.update("k0", INCREMENT), () -> {
+        long looped = besideLoops(() -> map.update("k0", counter -> counter.plus(1)), () -> {
             for (int i = 0; i < ROUNDS; i++) {
                 var calls = Stream.of("k0", "k1", "k2")
-                        .map(key -> map.updateAsync(key, INCREMENT))
+                        .map(key -> map.updateAsync(key, counter -> counter.plus(1)))
                         .toList();
-                rival.update("k1", INCREMENT);
+                rival.update("k1", counter -> counter.plus(1));
                 assertThat(calls.stream().map(call -> Nodes.join(call).version()))
                         .isSorted();
             }
@@ -83,10 +81,10 @@ class LoopingWritersTest extends ScriptedStoreTestBase {
 
     @Test
     void quietCallersProceed() {
-        long looped = besideLoops(() -> map.update("hot", INCREMENT), () -> {
+        long looped = besideLoops(() -> map.update("hot", counter -> counter.plus(1)), () -> {
             for (int i = 0; i < ROUNDS; i++) {
                 map.commit(commit -> commit.put("quiet", Counter.ZERO));
-                map.update("quiet", INCREMENT);
+                map.update("quiet", counter -> counter.plus(1));
             }
         });
 
@@ -96,7 +94,7 @@ class LoopingWritersTest extends ScriptedStoreTestBase {
     @Test
     void functionsUpdateAnotherTopic() {
         Topic<Counter> inner = nodes.counters();
-        Runnable innerUpdate = () -> node.optimisticUpdate(inner, INCREMENT);
+        Runnable innerUpdate = () -> node.optimisticUpdate(inner, counter -> counter.plus(1));
         long looped = besideLoops(
                 innerUpdate,
                 () -> Together.run(3, thread -> {
@@ -116,12 +114,12 @@ class LoopingWritersTest extends ScriptedStoreTestBase {
     void interruptsFailNoOtherCaller() {
         AtomicLong applied = new AtomicLong();
         AtomicLong unknown = new AtomicLong();
-        long looped = besideLoops(() -> map.update("hot", INCREMENT), () -> {
+        long looped = besideLoops(() -> map.update("hot", counter -> counter.plus(1)), () -> {
             for (int i = 0; i < 10; i++) {
                 long goal = applied.get() + 8;
                 var victim = Together.start("victim", () -> {
                     while (true) {
-                        map.update("hot", INCREMENT);
+                        map.update("hot", counter -> counter.plus(1));
                         applied.incrementAndGet();
                     }
                 });
@@ -144,7 +142,7 @@ class LoopingWritersTest extends ScriptedStoreTestBase {
             }
             assertThatThrownBy(() -> {
                         while (true) {
-                            map.update("hot", INCREMENT);
+                            map.update("hot", counter -> counter.plus(1));
                             applied.incrementAndGet();
                         }
                     })

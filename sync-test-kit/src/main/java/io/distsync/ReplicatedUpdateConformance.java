@@ -19,15 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Updates on a node whose replica supplies the entries. */
 abstract class ReplicatedUpdateConformance {
-
-    private static final UnaryOperator<Counter> INCREMENT = counter -> counter.plus(1);
 
     record Narrow(long count) {}
 
@@ -76,7 +73,7 @@ abstract class ReplicatedUpdateConformance {
         nodes().fill(topic, "k", 3);
         SyncMap<Counter> map = lagging(topic);
 
-        assertThat(map.update("k0", INCREMENT).value()).isEqualTo(Counter.of(1));
+        assertThat(map.update("k0", counter -> counter.plus(1)).value()).isEqualTo(Counter.of(1));
         assertThat(map.asMap().computeIfPresent("k1", (key, counter) -> counter.plus(1)))
                 .isEqualTo(Counter.of(2));
         assertThat(map.asMap().remove("k2")).isEqualTo(Counter.of(2));
@@ -119,13 +116,13 @@ abstract class ReplicatedUpdateConformance {
         SyncMap<Counter> map = lagging(topic);
         nodes().open().map(topic).clear();
 
-        assertThat(map.updateIfPresent("k0", INCREMENT)).isEmpty();
+        assertThat(map.updateIfPresent("k0", counter -> counter.plus(1))).isEmpty();
         assertThat(map.asMap().replace("k1", Counter.ZERO)).isNull();
         assertThat(map.asMap().computeIfPresent("k2", (key, counter) -> counter))
                 .isNull();
         assertThat(map.asMap().putIfAbsent("k3", Counter.ZERO)).isNull();
         assertThat(map.asMap().computeIfAbsent("k4", key -> Counter.ZERO)).isEqualTo(Counter.ZERO);
-        assertThat(map.update("k5", INCREMENT).value()).isEqualTo(Counter.of(1));
+        assertThat(map.update("k5", counter -> counter.plus(1)).value()).isEqualTo(Counter.of(1));
 
         assertThat(map.asMap().keySet()).containsExactlyInAnyOrder("k3", "k4", "k5");
     }
@@ -193,8 +190,8 @@ abstract class ReplicatedUpdateConformance {
         List.of("kept", "cleared").forEach(key -> other.put(key, Counter.ZERO, LeaseOptions.ttl(Duration.ofHours(1))));
         SyncMap<Counter> map = lagging(topic);
 
-        map.update("kept", INCREMENT);
-        Version head = map.update("k0", INCREMENT).version();
+        map.update("kept", counter -> counter.plus(1));
+        Version head = map.update("k0", counter -> counter.plus(1)).version();
         map.update("k0", value -> value, LeaseOptions.none());
         map.update("k1", value -> value, LeaseOptions.none());
         assertThat(nodes().head(topic)).isEqualTo(head);
