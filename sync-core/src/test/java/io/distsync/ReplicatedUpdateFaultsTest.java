@@ -23,7 +23,7 @@ class ReplicatedUpdateFaultsTest extends ScriptedStoreTestBase {
         SyncMap<Counter> map = node.map(topic);
         Nodes.awaitCurrent(map.replica());
         map.update("k0", counter -> counter.plus(10));
-        nodes.rivalBurst(topic, 30_000, 0);
+        nodes.fill(topic, "other", 5_000);
         nodes.awaitFeed(node, topic);
         connection().next(Fault.requestLost(), Fault.pass(), Fault.replyLost());
 

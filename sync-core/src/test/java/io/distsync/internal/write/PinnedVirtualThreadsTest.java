@@ -12,16 +12,19 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.internal.concurrent.CombiningLock;
+import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.lock.SyncLocks;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -127,21 +130,22 @@ class PinnedVirtualThreadsTest {
     }
 
     @Test
-    @EnabledForJreRange(max = JRE.JAVA_23)
-    void combinerKeepsTheLastCarrierInsteadOfPausingForMoreCallers() {
-        holdReplies();
-        Supplier<?> pinnedWait = () -> Monitor.SYNCHRONIZED_METHOD.around(mayReply::join);
-        for (int i = 1; i < CARRIERS; i++) {
-            startUntilItWaits(pinnedWait);
+    void batchThatWaitsForLoopsNeedsNoCarrier() {
+        int rounds = 100;
+        try (SyncBackend distant = new SimulatedConnection(store, Duration.ofMillis(2));
+                SyncService node = SyncService.builder(distant).timeout(BOUND).build()) {
+            Supplier<?> update = () -> node.optimisticUpdate(TOPIC, count -> count + 1);
+            for (int i = 0; i < 4 * CARRIERS; i++) {
+                Random random = new Random(i);
+                startUntilItWaits(() -> Stream.generate(
+                                () -> random.nextInt(4) == 0 ? Monitor.COMPUTE_IF_ABSENT.around(update) : update.get())
+                        .limit(rounds)
+                        .toList());
+            }
+
+            calls.forEach(call -> assertThat(call).succeedsWithin(BOUND));
+            assertThat(node.sync(TOPIC).get()).isEqualTo(4L * CARRIERS * rounds);
         }
-
-        startUntilItWaits(() -> {
-            startVirtualThread(new FutureTask<>(pinnedWait::get));
-            Batches.gather(100, new CombiningLock<>());
-            return mayReply.complete(true);
-        });
-
-        assertThat(mayReply).succeedsWithin(BOUND);
     }
 
     private boolean holdReplies() {
