@@ -122,7 +122,7 @@ class Jackson2AnnotationsTest {
         assertThat(messages())
                 .singleElement()
                 .asString()
-                .contains("changes a text")
+                .contains("changes a value")
                 .doesNotContain("Jackson 2");
     }
 
