@@ -80,7 +80,7 @@ public final class HolderReadWorkload implements Workload {
             read(grant, world.random.nextBoolean());
             var write = handle.putAsync(++writes);
             node.process.await(write, Duration.ofMinutes(1).toNanos());
-            if (write.isDone() && !write.isCompletedExceptionally() && grant.isValid()) {
+            if (write.isDone() && !write.isCompletedExceptionally() && isHeld(grant)) {
                 acknowledged = write.join().version();
             }
             var unused = grant.releaseAsync();
@@ -108,11 +108,15 @@ public final class HolderReadWorkload implements Workload {
                 } else if (isHealthy && waitedMillis == 0) {
                     world.reach(Situation.INHERITED_CHECK);
                 }
-            } else if (grant.isValid()
-                    && !world.store.hasLostCommitsSince(expected)
-                    && !world.store.hasLostCommitsSince(grant.token().version())) {
+            } else if (isHeld(grant) && !world.store.hasLostCommitsSince(expected)) {
                 world.check(!isHealthy && isReported(), TOPIC.name(), node.name, "L22: the holder misses %s", expected);
             }
+        }
+
+        /** A node whose grant the store has lost works beside the next holder, not before it. */
+        private boolean isHeld(LockGrant grant) {
+            return grant.isValid()
+                    && !world.store.hasLostCommitsSince(grant.token().version());
         }
 
         /** The warning is logged once a minute, so its cause must still be present too. */
