@@ -23,11 +23,6 @@ public record ServiceLock(SyncBackend backend, SyncLocks locks, String name) imp
                 NAME);
     }
 
-    /** Returns another lock of the same node. */
-    public SharedLock withName(String other) {
-        return new ServiceLock(backend, locks, other);
-    }
-
     @Override
     public void runLocked(Runnable action) {
         LockGrant grant = locks.tryLock(name, Checks.TIMEOUT).orElseThrow();
