@@ -76,6 +76,32 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
+    @DisplayName("S45: a key that is no string is refused, although the call compiles")
+    void keyOfAnotherType() {
+        ConcurrentMap<String, String> map = open(String.class).asMap();
+        map.put("7", "ada");
+        Object id = 7L;
+        List<?> ids = List.of(id);
+
+        Stream.<Callable<?>>of(
+                        () -> map.get(id),
+                        () -> map.getOrDefault(id, "nobody"),
+                        () -> map.containsKey(id),
+                        () -> map.remove(id),
+                        () -> map.remove(id, "ada"),
+                        () -> map.keySet().contains(id),
+                        () -> map.keySet().remove(id),
+                        () -> map.keySet().removeAll(ids),
+                        () -> map.keySet().retainAll(ids))
+                .forEach(call -> assertThatThrownBy(call::call)
+                        .isInstanceOf(ClassCastException.class)
+                        .hasMessageContainingAll("java.lang.Long", "toString()"));
+
+        assertThat(map.keySet().equals(Set.of(id))).isFalse();
+        assertThat(map).containsOnly(Map.entry("7", "ada"));
+    }
+
+    @Test
     @DisplayName("S45: an iteration removes no value that it has not seen, and tolerates new entries")
     void iterationBesideAnotherNode() {
         SyncMap<String> stored = open(String.class);

@@ -78,7 +78,16 @@ final class StoreMap<V> extends AbstractMap<String, V> implements StoreViews.Sou
     }
 
     private @Nullable Payload payloadOf(Object key) {
-        return requireNonNull(key, "key") instanceof String text ? calls.get().payloadOf(Limits.checkKey(text)) : null;
+        return calls.get().payloadOf(Limits.checkKey(keyOf(key)));
+    }
+
+    @Override
+    public String keyOf(Object key) {
+        if (requireNonNull(key, "key") instanceof String text) {
+            return text;
+        }
+        throw new ClassCastException("the keys of map '" + format.givenName() + "' are strings, but this key is a "
+                + key.getClass().getName() + "; convert it as for put, for example with toString()");
     }
 
     @Override
@@ -131,17 +140,15 @@ final class StoreMap<V> extends AbstractMap<String, V> implements StoreViews.Sou
 
     @Override
     public @Nullable V remove(Object key) {
-        return requireNonNull(key, "key") instanceof String text
-                ? replaced(text, calls.get().swap(Limits.checkKey(text), null, null, leaseOfPut))
-                : null;
+        String text = Limits.checkKey(keyOf(key));
+        return replaced(text, calls.get().swap(text, null, null, leaseOfPut));
     }
 
     @Override
     public boolean remove(Object key, @Nullable Object expected) {
-        return requireNonNull(key, "key") instanceof String text
-                && calls.get()
-                        .swap(Limits.checkKey(text), stored -> matches(stored, expected), null, leaseOfPut)
-                        .isApplied();
+        return calls.get()
+                .swap(Limits.checkKey(keyOf(key)), stored -> matches(stored, expected), null, leaseOfPut)
+                .isApplied();
     }
 
     private SwapResult write(String key, @Nullable Predicate<@Nullable Payload> condition, V value, LeaseChoice lease) {

@@ -24,6 +24,9 @@ final class StoreViews<V> {
 
         Iterator<io.distsync.backend.Entry> storedEntries();
 
+        /** Refuses a key that is no string. After a change from a map with other keys, such a call still compiles. */
+        String keyOf(Object key);
+
         /** Decodes a value for the application. */
         V read(String key, Payload stored);
 
@@ -168,10 +171,14 @@ final class StoreViews<V> {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other == this
-                    || (other instanceof Set<?> set
-                            && set.size() == size()
-                            && set.stream().allMatch(each -> each != null && contains(each)));
+            try {
+                return other == this
+                        || (other instanceof Set<?> set
+                                && set.size() == size()
+                                && set.stream().allMatch(each -> each != null && contains(each)));
+            } catch (ClassCastException keyOfAnotherType) {
+                return false;
+            }
         }
 
         @Override
@@ -204,7 +211,22 @@ final class StoreViews<V> {
 
         @Override
         public boolean remove(Object key) {
-            return key instanceof String text && map.delete(text, null);
+            return map.delete(map.keyOf(key), null);
+        }
+
+        @Override
+        public boolean removeAll(Collection<?> others) {
+            return super.removeAll(checkKeys(others));
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> others) {
+            return super.retainAll(checkKeys(others));
+        }
+
+        private Collection<?> checkKeys(Collection<?> keys) {
+            keys.stream().filter(Objects::nonNull).forEach(map::keyOf);
+            return keys;
         }
     }
 
