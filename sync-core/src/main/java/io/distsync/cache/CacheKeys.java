@@ -93,7 +93,7 @@ final class CacheKeys {
                         .on(log)
                         .log(
                                 "An eviction from cache '{}' has a key of type {}, so it misses the entry with the same number of"
-                                        + " type {}. Use one type for the keys of reads and evictions",
+                                        + " type {}. If both mean the same entry, use one type for reads and evictions",
                                 name,
                                 key.getClass().getSimpleName(),
                                 twin.getClass().getSimpleName());

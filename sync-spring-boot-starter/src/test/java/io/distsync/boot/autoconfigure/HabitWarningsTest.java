@@ -35,7 +35,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class HabitWarningsTest {
 
     private static final String SUSPECT = "is probably not what you mean";
-    private static final String EARLY_WRITE = "before the commit, so its listeners";
+    private static final String EARLY_WRITE = "came before the commit";
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(

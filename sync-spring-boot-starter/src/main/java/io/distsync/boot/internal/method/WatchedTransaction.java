@@ -115,7 +115,8 @@ final class WatchedTransaction implements TransactionSynchronization {
             LogEvent.WRITE_BEFORE_COMMIT
                     .on(log)
                     .log(
-                            "A write to {} in {} came before the commit, so its listeners can read outdated rows. Write in a"
+                            "A write to {} in {} came before the commit, so a rollback cannot undo it, and a listener that"
+                                    + " queries the database can read outdated rows. Write in a"
                                     + " @TransactionalEventListener method, or through SyncTransactions.current() in PostgreSQL mode",
                             writtenWithListener,
                             describe());
