@@ -82,6 +82,7 @@ abstract class ConcurrentMapConformance {
         map.put("7", "ada");
         Object id = 7L;
         List<?> ids = List.of(id);
+        Object entry = Map.entry(id, "ada");
 
         Stream.<Callable<?>>of(
                         () -> map.get(id),
@@ -92,12 +93,17 @@ abstract class ConcurrentMapConformance {
                         () -> map.keySet().contains(id),
                         () -> map.keySet().remove(id),
                         () -> map.keySet().removeAll(ids),
-                        () -> map.keySet().retainAll(ids))
+                        () -> map.keySet().retainAll(ids),
+                        () -> map.entrySet().contains(entry),
+                        () -> map.entrySet().remove(entry),
+                        () -> map.entrySet().removeAll(List.of(entry)),
+                        () -> map.entrySet().retainAll(List.of(entry)))
                 .forEach(call -> assertThatThrownBy(call::call)
                         .isInstanceOf(ClassCastException.class)
                         .hasMessageContainingAll("java.lang.Long", "toString()"));
 
         assertThat(map.keySet().equals(Set.of(id))).isFalse();
+        assertThat(map.entrySet().equals(Set.of(entry))).isFalse();
         assertThat(map).containsOnly(Map.entry("7", "ada"));
     }
 

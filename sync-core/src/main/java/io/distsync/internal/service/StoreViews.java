@@ -169,6 +169,24 @@ final class StoreViews<V> {
 
     private abstract class SetView<E> extends View<E> implements Set<E> {
 
+        /** Returns the key of an object that stands for an element, or {@code null} if it has none. */
+        abstract @Nullable Object keyIn(@Nullable Object element);
+
+        @Override
+        public boolean removeAll(Collection<?> others) {
+            return super.removeAll(checkKeys(others));
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> others) {
+            return super.retainAll(checkKeys(others));
+        }
+
+        private Collection<?> checkKeys(Collection<?> others) {
+            others.stream().map(this::keyIn).filter(Objects::nonNull).forEach(map::keyOf);
+            return others;
+        }
+
         @Override
         public boolean equals(@Nullable Object other) {
             try {
@@ -215,18 +233,9 @@ final class StoreViews<V> {
         }
 
         @Override
-        public boolean removeAll(Collection<?> others) {
-            return super.removeAll(checkKeys(others));
-        }
-
-        @Override
-        public boolean retainAll(Collection<?> others) {
-            return super.retainAll(checkKeys(others));
-        }
-
-        private Collection<?> checkKeys(Collection<?> keys) {
-            keys.stream().filter(Objects::nonNull).forEach(map::keyOf);
-            return keys;
+        @Nullable
+        Object keyIn(@Nullable Object element) {
+            return element;
         }
     }
 
@@ -274,17 +283,23 @@ final class StoreViews<V> {
         }
 
         @Override
+        @Nullable
+        Object keyIn(@Nullable Object element) {
+            return element instanceof Map.Entry<?, ?> entry ? entry.getKey() : null;
+        }
+
+        @Override
         public boolean contains(Object element) {
             return element instanceof Map.Entry<?, ?> entry
-                    && entry.getKey() instanceof String key
-                    && map.hasEntry(key, entry.getValue());
+                    && entry.getKey() != null
+                    && map.hasEntry(map.keyOf(entry.getKey()), entry.getValue());
         }
 
         @Override
         public boolean remove(Object element) {
             return element instanceof Map.Entry<?, ?> entry
-                    && entry.getKey() instanceof String key
-                    && map.remove(key, entry.getValue());
+                    && entry.getKey() != null
+                    && map.remove(entry.getKey(), entry.getValue());
         }
     }
 }
