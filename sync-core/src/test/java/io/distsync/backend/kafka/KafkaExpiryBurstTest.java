@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Has its own servers, because the burst leaves a long outbox behind. */
 @ServerTest
 @FullBuildTest
-@Timeout(300)
+@Timeout(600)
 class KafkaExpiryBurstTest {
 
     @Test

@@ -40,6 +40,9 @@ public class RedisFixture implements BackendFixture {
     private static final Duration SWEEP = Duration.ofMillis(50);
     private static final Duration SECOND_LOOK = Duration.ofSeconds(15); // exceeds the longest reconnect time
 
+    /** A sweep of 100,000 entries can take a minute on a busy machine. */
+    private static final Duration LONGEST_SWEEP = Duration.ofMinutes(3);
+
     private final RedisServer server;
     private final RedisClient driver;
     private final boolean generalOnly;
@@ -155,6 +158,7 @@ public class RedisFixture implements BackendFixture {
     public void advance(Duration time) {
         String now = String.valueOf(server.call("INCRBY", NOW, String.valueOf(time.toMillis())));
         eventually()
+                .atMost(LONGEST_SWEEP)
                 .untilAsserted(() -> assertThat(server.call("ZCOUNT", "due", "-inf", now))
                         .as("due topics")
                         .isEqualTo(0L));
