@@ -16,6 +16,10 @@ record Contents(Version head, List<StoredEntry> entries, List<LoggedChange> log)
     /** Longer texts are compared by their hash, to keep failure messages readable. */
     private static final int MAX_TEXT = 1_000;
 
+    boolean isTrimmed() {
+        return log.get(0).version().revision() > 1;
+    }
+
     /** Returns the index of a change near the middle of the log that ends a commit. */
     int endOfCommitInTheMiddle() {
         int index = log.size() / 2;

@@ -77,6 +77,7 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
         Contents stored = killed.topics().get(sample);
         String writer = killed.release().name();
         assertThat(stored.entries()).isNotEmpty();
+        assertThat(stored.isTrimmed()).isEqualTo(sample.exceedsRetention());
         assertThat(node.read(writer, sample)).isEqualTo(stored);
 
         String topic = sample.topic(writer).name();

@@ -23,9 +23,9 @@ enum Sample {
     TRACED(Sample::putFew),
     KEYS_ONLY(Topic::withKeysOnlyLog, Sample::putFew),
     IDLE(topic -> topic.withIdleExpiry(Duration.ofHours(1)), Sample::putFew),
-    LAST_CHANGES(topic -> topic.withRetention(Retention.changes(Limits.MAX_MUTATIONS)), Sample::putMany),
-    LAST_MOMENT(topic -> topic.withRetention(Retention.age(Duration.ofMillis(1))), Sample::putMany),
-    EVERYTHING(topic -> topic.withRetention(Retention.everything()), Sample::putMany);
+    LAST_CHANGES(topic -> topic.withRetention(Retention.changes(Limits.MAX_MUTATIONS)), Sample::putSmallCommits),
+    LAST_MOMENT(topic -> topic.withRetention(Retention.age(Duration.ofMillis(1))), Sample::putSmallCommits),
+    EVERYTHING(topic -> topic.withRetention(Retention.everything()), Sample::putLargeCommits);
 
     @SuppressWarnings("ImmutableEnumChecker") // the function is stateless
     private final UnaryOperator<Topic<Document>> options;
@@ -45,6 +45,10 @@ enum Sample {
     /** Returns the topic that the given release writes for this sample. */
     Topic<Document> topic(String release) {
         return options.apply(Topic.of("sample:" + release + ":" + name(), Document.class));
+    }
+
+    boolean exceedsRetention() {
+        return this == LAST_CHANGES || this == LAST_MOMENT;
     }
 
     void write(SyncMap<Document> map) {
@@ -108,8 +112,17 @@ enum Sample {
         putAll(map, 2, 4);
     }
 
-    /** Writes commits of several sizes, enough for every limited retention to trim the log. */
-    private static void putMany(SyncMap<Document> map) {
+    /**
+     * Writes enough for a short retention to trim the log at once. A large commit would leave a surplus, and a sweep
+     * would shorten the log 30 seconds later, while a test compares it.
+     */
+    private static void putSmallCommits(SyncMap<Document> map) {
+        for (int i = 0; i < 60; i++) {
+            putAll(map, i, i + 1 + i % 20);
+        }
+    }
+
+    private static void putLargeCommits(SyncMap<Document> map) {
         for (int size : new int[] {200, 1, 200, 30, 200, Limits.MAX_MUTATIONS, 1, 1}) {
             putAll(map, 0, size);
         }

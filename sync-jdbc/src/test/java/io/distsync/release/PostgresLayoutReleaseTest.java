@@ -60,6 +60,7 @@ class PostgresLayoutReleaseTest extends LogReleaseConformance {
         Contents contents = current.read(release.name(), sample);
 
         assertThat(contents.entries()).isNotEmpty();
+        assertThat(requireNonNull(stored.get(sample)).isTrimmed()).isEqualTo(sample.exceedsRetention());
         assertThat(contents).isEqualTo(stored.get(sample));
     }
 
