@@ -185,6 +185,11 @@ public final class JdbcFixture implements BackendFixture {
         closeAdmin();
         server.restart();
         admin = connect();
+        if (clientPort != server.port()) {
+            // A pooler keeps the connections of its clients. A client aborts them, with their commits, when it finds
+            // the new server.
+            proxies.values().forEach(FaultProxy::cut);
+        }
         proxies.keySet().forEach(JdbcFixture::awaitReconnect);
     }
 
