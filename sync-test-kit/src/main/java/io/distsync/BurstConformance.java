@@ -246,7 +246,9 @@ abstract class BurstConformance {
 
         nodes().fill(topic, "key", 900);
 
-        eventually().untilAsserted(() -> assertThatThrownBy(replica::entries).isInstanceOf(RejectedException.class));
-        assertThat(replica.status().isCurrent()).isFalse();
+        eventually().untilAsserted(() -> {
+            assertThatThrownBy(replica::entries).isInstanceOf(RejectedException.class);
+            assertThat(replica.status().isCurrent()).isFalse();
+        });
     }
 }
