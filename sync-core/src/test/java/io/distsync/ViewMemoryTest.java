@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -159,6 +160,33 @@ class ViewMemoryTest {
         fill(GROUPS, "late", 1_000, "{\"ids\":[1]}");
 
         eventually().untilAsserted(() -> assertThat(countReachable(decoded)).isZero());
+    }
+
+    @Test
+    @DisplayName("F36: a read that races with the refusal of its replica never misses an entry")
+    void readThatRacesWithTheRefusal() {
+        budget.setViewLimit(1_000);
+        for (int round = 0; round < 300; round++) {
+            Topic<String> topic = Topic.of("texts" + round, String.class);
+            backend.write(topic, List.of("small"), text(1));
+            MapReplica<String> replica = node.map(topic).replica();
+            BooleanSupplier findsEntry =
+                    round % 2 == 0 ? () -> replica.get("small").isPresent() : () -> replica.size() > 0;
+            CompletableFuture<Void> reading = new CompletableFuture<>();
+            CompletableFuture<Void> reads = CompletableFuture.runAsync(
+                    () -> {
+                        reading.complete(null);
+                        while (findsEntry.getAsBoolean()) {
+                            // ends with the refusal, or with a wrong result
+                        }
+                    },
+                    task -> new Thread(task).start());
+            Nodes.join(reading);
+
+            backend.write(topic, List.of("large"), text(1_000));
+
+            assertThat(Nodes.failureOf(() -> reads)).isInstanceOf(RejectedException.class);
+        }
     }
 
     @Test

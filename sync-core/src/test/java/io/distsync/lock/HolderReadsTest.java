@@ -32,17 +32,22 @@ import io.distsync.transaction.TransactionParticipant;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the checks that the holders of one node make, while the feed of that node delivers nothing. */
 @Timeout(60)
@@ -145,6 +150,32 @@ class HolderReadsTest {
                         .containsOnly(2));
         assertThat(checks).containsExactly("stock");
         assertThat(logged.of(UNCONFIRMED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get", "entries", "keys", "size", "state"})
+    @DisplayName("F36: a read fails if its view outgrows the limit during the check")
+    void viewThatIsRefusedDuringTheCheck(String read) {
+        NodeState.of(backend).memoryBudget().setViewLimit(10_000);
+        Topic<Integer> topic = Topic.of("growing", Integer.class);
+        MapReplica<Integer> replica = node.map(topic).replica();
+        DistributedSync<Integer> state = node.sync(topic);
+        remote.write(topic, IntStream.range(0, 200).mapToObj(i -> "key" + i).toList(), "1");
+        remote.write(topic, List.of(""), "1");
+        assertThat(replica.size()).isZero();
+        Map<String, ThrowingCallable> reads = Map.of(
+                "get", () -> replica.get("key0"),
+                "entries", replica::entries,
+                "keys", replica::keys,
+                "size", replica::size,
+                "state", state::get);
+
+        locks.runWithLock(
+                LOCK,
+                BOUND,
+                grant -> assertThatThrownBy(reads.get(read))
+                        .isInstanceOf(RejectedException.class)
+                        .hasMessageContaining("too large"));
     }
 
     @Test
