@@ -31,6 +31,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ServerTest
 class PostgresStagingReleaseTest {
 
+    /** An append waits only a millisecond for a busy stream before it retries, so a sequence records the attempt. */
+    private static final String COUNT_BUSY_STREAMS = """
+            CREATE SEQUENCE busy;
+            ALTER FUNCTION sync_try_streams RENAME TO try_streams;
+            CREATE FUNCTION sync_try_streams(text, bytea[]) RETURNS boolean LANGUAGE sql
+                AS $$ SELECT CASE WHEN try_streams($1, $2) THEN true ELSE nextval('busy') < 0 END $$""";
+
     static List<Release> releases() {
         return Release.before("0.3.0", Release.Library.JDBC);
     }
@@ -76,17 +83,10 @@ class PostgresStagingReleaseTest {
 
             stage.accept(20, Expected.version(1).withFence(Fence.of("holder", new FencingToken(1, 2))));
             assertThat(published.appendFenced("orders", "b", 1)).isFalse();
+            store.server().execute("postgres", COUNT_BUSY_STREAMS);
             CompletableFuture<Boolean> overtaking =
                     CompletableFuture.supplyAsync(() -> published.appendEvents("orders", "a", 1, 1));
-            eventually()
-                    .until(
-                            () -> "t"
-                                    .equals(
-                                            store.server()
-                                                    .query(
-                                                            "postgres",
-                                                            "SELECT bool_or(wait_event = 'transactionid') FROM (SELECT pg_sleep(0.001),"
-                                                                    + " (SELECT min(locktype) FROM pg_locks WHERE NOT granted AND n > 0) AS wait_event FROM generate_series(1, 100) n) samples")));
+            eventually().until(() -> "t".equals(store.server().query("postgres", "SELECT is_called FROM busy")));
             connection.commit();
             assertThat(overtaking.join()).isFalse();
 
