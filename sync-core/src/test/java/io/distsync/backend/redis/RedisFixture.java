@@ -194,12 +194,19 @@ public class RedisFixture implements BackendFixture {
 
     @Override
     public void loseNextReply(SyncBackend client) {
-        proxy(client).loseRepliesTo("old:{", 1); // matches commits, but not head checks or polls for due topics
+        awaitSweeps();
+        proxy(client).loseRepliesTo("old:{", 1); // matches commits and sweeps, but not head checks or polls
     }
 
     @Override
     public void refuseNext(SyncBackend client) {
+        awaitSweeps();
         server.call("SET", REFUSE, "1");
+    }
+
+    /** A sweep would take a fault from the next commit. Leases of earlier tests end when a new fixture sets the clock. */
+    private void awaitSweeps() {
+        advance(Duration.ZERO);
     }
 
     @Override
