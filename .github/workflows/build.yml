@@ -26,7 +26,7 @@ jobs:
     container:
       image: debian:12
       options: --init --shm-size=1g
-    timeout-minutes: 240
+    timeout-minutes: 360
     env:
       LANG: C.UTF-8
       FULL: ${{ github.event_name == 'schedule' || inputs.full }}
@@ -38,6 +38,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # .ci/releases takes the released jars from the history.
+      # The checkout belongs to another user than the container's.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The last version becomes the default. Only the tests of virtual threads use the other one.
       - uses: actions/setup-java@v5
         with:
@@ -54,7 +57,7 @@ jobs:
         if: env.FULL != 'true'
         timeout-minutes: 90
         run: JDK21_HOME="$JAVA_HOME_21_X64" .ci/run
-      - name: Run mvn verify -Pfull
+      - name: Run every test
         if: env.FULL == 'true'
         run: .ci/run full
       - uses: actions/upload-artifact@v4

@@ -22,6 +22,7 @@ import io.distsync.cache.SampleKeys.Tenant;
 import io.distsync.cache.SampleKeys.Weekday;
 import io.distsync.cache.internal.key.KeyId;
 import io.distsync.cache.internal.key.KeyIds;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.tier.SlowTest;
@@ -141,7 +142,7 @@ class KeyEqualityTest {
 
     @Test
     void evictionsOfTheEarlierReleaseReachTheSameIds() throws Exception {
-        URL jar = getClass().getResource("/releases/sync-core-7b9415ca.jar");
+        URL jar = ReleasedJars.jar("sync-core", "7b9415ca").toUri().toURL();
         try (URLClassLoader release = new URLClassLoader(new URL[] {jar}, ClassLoader.getPlatformClassLoader())) {
             Method releasedId = release.loadClass("io.distsync.cache.KeyIds").getDeclaredMethod("of", Object.class);
             releasedId.setAccessible(true);

@@ -101,6 +101,7 @@ class KafkaOutboxReleaseTest {
 
     @ParameterizedTest(name = "{0} beside {1}")
     @MethodSource("directions")
+    @FullBuildTest
     void runningNodesShareABacklog(Release first, Release second) {
         String topic = "shared:" + first + ":" + second;
         try (RedisServer redis = RedisServer.start(Durability.NONE);

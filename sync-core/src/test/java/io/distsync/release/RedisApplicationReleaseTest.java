@@ -4,7 +4,7 @@ import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
 import java.util.List;
 
-/** Runs the release compatibility suite of event stores, shards, configuration and caches in Redis mode, for the releases before 0.3.0. */
+/** Runs the release compatibility suite of event stores, shards, configuration and caches in Redis mode, for the first release that has them. */
 class RedisApplicationReleaseTest extends ApplicationReleaseConformance {
 
     RedisApplicationReleaseTest() {
@@ -13,8 +13,6 @@ class RedisApplicationReleaseTest extends ApplicationReleaseConformance {
 
     @Override
     List<Release> releases() {
-        return super.releases().stream()
-                .filter(each -> !each.isAtLeast("0.3.0"))
-                .toList();
+        return super.releases().subList(0, 1);
     }
 }

@@ -23,11 +23,13 @@ import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.backend.redis.HeldDriver;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -40,12 +42,18 @@ class RedisGroupReleaseTest {
 
     private long sequence;
 
-    static List<Release> releases() {
-        return Release.since("0.3.0", Library.CORE);
+    static List<Release> earlierReleases() {
+        return Release.supersededSince("0.3.0", Library.CORE);
+    }
+
+    @Test
+    void previousReleaseContendsWithGroupsAndReceivesEachChange() {
+        publishedNodeContendsWithGroupsAndReceivesEachChange(Release.previous());
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("earlierReleases")
+    @FullBuildTest
     void publishedNodeContendsWithGroupsAndReceivesEachChange(Release release) {
         try (Servers servers = Mode.REDIS.start(Durability.NONE);
                 Processes processes = new Processes();

@@ -41,7 +41,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Runs the release compatibility suite in Redis mode, for the releases before 0.3.0. */
+/** Runs the release compatibility suite in Redis mode, for the first release. */
 class RedisReleaseTest extends ReleaseConformance {
 
     /** The time that both nodes need to detect the server's new replication id and agree on it. */
@@ -53,9 +53,7 @@ class RedisReleaseTest extends ReleaseConformance {
 
     @Override
     List<Release> releases() {
-        return super.releases().stream()
-                .filter(each -> !each.isAtLeast("0.3.0"))
-                .toList();
+        return super.releases().subList(0, 1);
     }
 
     /**

@@ -27,6 +27,14 @@ class PostgresMigrationReleaseTest {
         return Release.before("0.3.0", Release.Library.JDBC);
     }
 
+    static List<Release> releasesWithLayoutsTwoAndThree() {
+        return List.of(new Release("0.3.0"), new Release("0.4.0"));
+    }
+
+    static List<Release> releasesSinceLayoutFour() {
+        return Release.since("0.5.0", Release.Library.JDBC);
+    }
+
     static List<Release> laterReleases() {
         return Release.since("0.3.0", Release.Library.JDBC);
     }
@@ -69,7 +77,14 @@ class PostgresMigrationReleaseTest {
     }
 
     @ParameterizedTest(name = "release {0}")
-    @MethodSource("laterReleases")
+    @MethodSource("releasesSinceLayoutFour")
+    @FullBuildTest
+    void nodeOfALaterReleaseSharesLocksAndTurnsToo(Release release) {
+        publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer(release);
+    }
+
+    @ParameterizedTest(name = "release {0}")
+    @MethodSource("releasesWithLayoutsTwoAndThree")
     void publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer(Release release) {
         PostgresServer server =
                 PostgresServer.builder().setting("track_functions", "pl").start();

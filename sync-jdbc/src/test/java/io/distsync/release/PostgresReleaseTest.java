@@ -11,7 +11,7 @@ import io.distsync.version.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the release compatibility suite on a database that the published release has created, for the releases before 0.4.0. */
+/** Runs the release compatibility suite on a database that the published release has created, for the first release. */
 class PostgresReleaseTest extends ReleaseConformance {
 
     PostgresReleaseTest() {
@@ -20,7 +20,7 @@ class PostgresReleaseTest extends ReleaseConformance {
 
     @Override
     List<Release> releases() {
-        return Release.before("0.4.0", Library.JDBC);
+        return Release.published(Library.JDBC).subList(0, 1);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.release.EventCommands.Event;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,18 @@ class PostgresUnmovedEventsReleaseTest {
     private final PostgresStore store = new PostgresStore(PostgresServer.start());
 
     static Stream<Arguments> directions() {
-        return TwoReleases.directionsSince("0.3.0");
+        return TwoReleases.directionsOf(Release.previous());
+    }
+
+    static Stream<Arguments> earlierDirections() {
+        return Release.supersededSince("0.3.0", Library.JDBC).stream().flatMap(TwoReleases::directionsOf);
+    }
+
+    @ParameterizedTest(name = "from {0} to {1}")
+    @MethodSource("earlierDirections")
+    @FullBuildTest
+    void earlierReleasesMoveStagedEventsToo(Release writer, Release mover) {
+        stagedEventsOfAKilledNodeAreMovedInOrderAndOnce(writer, mover);
     }
 
     @ParameterizedTest(name = "from {0} to {1}")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the script of a released layout never changes. A database that has the layout would not run it again. */
+@SlowTest
 class ReleasedScriptsTest {
 
     private static final List<String> FIRST_RELEASES_OF_LAYOUTS = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.presence.docs.Nginx;
 import io.distsync.presence.docs.SteadyWrites;
 import io.distsync.sample.Browser;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -87,7 +88,12 @@ class BrowserUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void openPagesMissNoCommitThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, RollingUpgradeTest.PREVIOUS);
+        run(mode, ReleasedJars.previous());
+    }
+
+    @Test
+    void pagesAlsoFollowTheFirstReleaseWithTheScript() throws IOException {
+        run(Store.Mode.REDIS, "0.5.0");
     }
 
     @Test
@@ -130,15 +136,16 @@ class BrowserUpgradeTest {
     }
 
     private Node start(Store store, String name, int port, String release) throws IOException {
-        Path root = Repository.root();
-        Path starter =
-                root.resolve("sync-core/src/test/resources/releases/sync-spring-boot-starter-" + release + ".jar");
         // Every node serves the script of this build. RollingDeploymentTest uses the released one.
-        Path script = root.resolve("sync-spring-boot-starter/src/main/resources/META-INF/resources");
+        Path script = Repository.root().resolve("sync-spring-boot-starter/src/main/resources/META-INF/resources");
         List<String> words = new ArrayList<>(RollingUpgradeTest.QUICK_START);
         words.addAll(List.of(
                 "-cp",
-                release.equals(CURRENT) ? Jvm.CLASS_PATH : Jvm.classPathOf(release) + File.pathSeparator + starter,
+                release.equals(CURRENT)
+                        ? Jvm.CLASS_PATH
+                        : Jvm.classPathOf(release)
+                                + File.pathSeparator
+                                + ReleasedJars.jar("sync-spring-boot-starter", release),
                 ShopApplication.class.getName(),
                 "--spring.main.sources=" + ShelfController.class.getName(),
                 "--spring.web.resources.static-locations=" + script.toUri(),
@@ -160,7 +167,7 @@ class BrowserUpgradeTest {
     private void join(Node node) {
         node.jvm.awaitOutput(ShopApplication.STARTED);
         assertThat(http.get().uri(node.url("/libraries")).retrieve().body(String[].class))
-                .extracting(library -> library.contains("/resources/releases/"))
+                .extracting(ReleasedJars::appearIn)
                 .containsOnly(!node.release.equals(CURRENT));
         synchronized (writers) {
             writers.add(node);

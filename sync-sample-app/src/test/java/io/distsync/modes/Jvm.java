@@ -4,7 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.testsupport.ChildJvm;
-import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.ReleasedJars;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,13 +41,12 @@ record Jvm(Process process, Path log) implements AutoCloseable {
 
     /** Returns the class path of this process, in which the jars of a release replace the modules of this build. */
     static String classPathOf(String release) {
-        Path releases = Repository.root().resolve("sync-core/src/test/resources/releases");
         List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator, -1)));
         // The released core would load the services of the current starter.
         entries.removeIf(entry -> entry.contains("sync-spring-boot-starter"));
         for (String module : List.of("sync-core", "sync-raft", "sync-jdbc")) {
-            Path jar = releases.resolve(module + "-" + release + ".jar");
-            if (Files.exists(jar)) {
+            if (ReleasedJars.isListed(module, release)) {
+                Path jar = ReleasedJars.jar(module, release);
                 entries.replaceAll(entry -> entry.contains(module) ? jar.toString() : entry);
             }
         }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.lease.FencingToken;
 import io.distsync.modes.Observation.Kind;
 import io.distsync.modes.UpgradeNode.Command;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -46,7 +47,6 @@ import org.springframework.core.io.ClassPathResource;
 @FullBuildTest
 class RollingUpgradeTest {
 
-    static final String PREVIOUS = "0.5.0";
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -69,7 +69,13 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, PREVIOUS, UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
+        run(mode, ReleasedJars.previous(), UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Store.Mode.class)
+    void clusterOfTheFirstReleaseWithLayoutFourKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
+        run(mode, "0.5.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
     }
 
     /** The nodes of this release create a PostgreSQL database with layout 3. */
@@ -382,7 +388,7 @@ class RollingUpgradeTest {
         /** Returns whether the location of a library belongs to the release of this node. */
         boolean isLoadedFrom(String location) {
             return release.equals(CURRENT)
-                    ? !location.contains("/resources/releases/")
+                    ? !ReleasedJars.appearIn(location)
                     : location.endsWith("-" + release + ".jar");
         }
 

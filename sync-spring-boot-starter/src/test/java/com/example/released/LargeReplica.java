@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Holds a replica of 20 MB in a heap of 80 MiB, while another node rewrites a part of it. */
 @Program(
-        releases = {"0.3.0", "0.4.0", "0.5.0"},
+        releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"},
         heap = 80,
         retainedHeap = 42,
         redisMemory = 36)

@@ -27,7 +27,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
 /** Uses the service, a lock and the readiness state in each phase of the application's life. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class LifecycleCallbacks implements InitializingBean, SmartLifecycle, ApplicationRunner, DisposableBean {
 
     private static final Topic<String> PHASE = Topic.of("phase", String.class);

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.stereotype.Component;
 
 /** Competes with another node for a lock, through an annotation and through the API, and fences a late write. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class Locks {
 
     private static final Topic<String> REPORT = Topic.of("report", String.class).withInitial(() -> "");

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Follows a map with listener methods of each signature, through writes, a commit, a removal and an expiry. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class MapMethods {
 
     @SyncTopic("carts")

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 
 /** Follows a map with a {@code MapListener} bean, with a lambda for each scope, and through a replica. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class MapSubscriptions {
 
     private static final Topic<Long> ACCOUNTS = Topic.of("accounts", Long.class);

@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
 
 /** Consumes a state and an entry as Reactor streams in local mode, with and without demand. */
 @Program(
-        releases = {"0.3.0", "0.4.0", "0.5.0"},
+        releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"},
         mode = "local")
 public class Publishers {
 

@@ -14,7 +14,7 @@ import io.distsync.Versioned;
 import io.distsync.version.Version;
 
 /** Blocks two listeners during more changes than the log of the topic keeps. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class SlowListener {
 
     private static final Topic<Integer> TICKS = Topic.of("ticks", Integer.class);

@@ -17,7 +17,7 @@ import io.distsync.Versioned;
 import io.distsync.version.Version;
 
 /** Updates a state and an entry, and follows both with lambdas. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class StateLambdas {
 
     record Stock(int items) {}

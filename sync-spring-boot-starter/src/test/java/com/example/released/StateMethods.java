@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 
 /** Follows a state with listener methods that fail, stop and start again, and meets a value that it cannot decode. */
-@Program(releases = {"0.3.0", "0.4.0", "0.5.0"})
+@Program(releases = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
 public class StateMethods {
 
     @SyncTopic("price")

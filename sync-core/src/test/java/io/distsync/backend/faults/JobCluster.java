@@ -34,13 +34,8 @@ final class JobCluster implements AutoCloseable {
     static final List<String> NODES = List.of("a", "b", "c");
 
     private static final int SPARES = 2;
-    private static final List<String> OPTIONS = List.of(
-            "-Xmx256m",
-            "-Xmn16m",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-cp",
-            System.getProperty("java.class.path"));
+    private static final List<String> OPTIONS =
+            List.of("-Xmx256m", "-Xmn16m", "-cp", System.getProperty("java.class.path"));
 
     /** A process, with the number of commands that it has yet to obey. */
     private record Child(String id, Process process, AtomicInteger pending) {}

@@ -19,8 +19,7 @@ final class LoadedNode {
     /* Threads. The test thread sends one command at a time. The reader of the process's output completes it. */
 
     /** The suite spends most of its time starting JVMs. */
-    private static final List<String> QUICK_START =
-            List.of("-Xmx256m", "-Xmn16m", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+    private static final List<String> QUICK_START = List.of("-Xmx256m", "-Xmn16m");
 
     private final String id;
     private final Processes processes;

@@ -77,6 +77,8 @@ public final class Processes implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ChildJvm.shortLived(128));
+        // These tests spend most of their time starting JVMs.
+        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         command.addAll(options);
         command.add(main.getName());
         command.addAll(arguments);

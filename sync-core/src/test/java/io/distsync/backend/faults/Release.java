@@ -1,10 +1,10 @@
 package io.distsync.backend.faults;
 
-import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.ReleasedJars;
 import java.io.File;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +14,6 @@ import java.util.stream.Stream;
 
 /** A release of the library that a child process can run. The process keeps the dependencies of the current build. */
 public record Release(String name) {
-
-    /** The names of the published releases, oldest first. */
-    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca", "0.2.0", "0.3.0", "0.4.0", "0.5.0");
 
     private static final Release CURRENT = new Release("current");
 
@@ -48,9 +45,9 @@ public record Release(String name) {
 
     /** Returns the published releases that contain a module, oldest first. */
     public static List<Release> published(Library library) {
-        return PUBLISHED.stream()
+        return ReleasedJars.releases().stream()
                 .map(Release::new)
-                .filter(release -> Files.exists(release.location(library)))
+                .filter(release -> release.contains(library))
                 .toList();
     }
 
@@ -77,24 +74,22 @@ public record Release(String name) {
 
     /** Returns the newest published release. */
     public static Release previous() {
-        return new Release(PUBLISHED.get(PUBLISHED.size() - 1));
+        return new Release(ReleasedJars.previous());
     }
 
     /** Returns whether this is the published release with the given name, a later one, or the current build. */
     public boolean isAtLeast(String published) {
-        return equals(CURRENT) || PUBLISHED.indexOf(name) >= PUBLISHED.indexOf(published);
+        List<String> names = ReleasedJars.releases();
+        return equals(CURRENT) || names.indexOf(name) >= names.indexOf(published);
     }
 
-    /** Returns the folder of the released jars. */
-    public static Path folder() {
-        return Repository.root().resolve("sync-core/src/test/resources/releases");
+    private boolean contains(Library library) {
+        return ReleasedJars.isListed(library.module, name);
     }
 
     /** Returns the jar or directory that contains a module of this release. */
     public Path location(Library library) {
-        return equals(CURRENT)
-                ? library.loadedFrom().orElseThrow()
-                : folder().resolve(library.module + "-" + name + ".jar");
+        return equals(CURRENT) ? library.loadedFrom().orElseThrow() : ReleasedJars.jar(library.module, name);
     }
 
     /**
@@ -102,12 +97,14 @@ public record Release(String name) {
      * without the current starter, whose services its core would load.
      */
     public String classPath() {
-        List<Path> omitted = equals(CURRENT)
-                ? List.of()
-                : Library.STARTER.loadedFrom().stream().toList();
+        List<Path> omitted = new ArrayList<>();
         Map<Path, Path> replacements = new HashMap<>();
         for (Library library : Library.values()) {
-            library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));
+            if (equals(CURRENT) || (library != Library.STARTER && contains(library))) {
+                library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));
+            } else {
+                library.loadedFrom().ifPresent(omitted::add);
+            }
         }
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(Path::of)

@@ -47,6 +47,7 @@ class OperationsTest {
             rollingUpdateFrom(new Release("0.2.0")),
             rollingUpdateFrom(new Release("0.3.0")),
             rollingUpdateFrom(new Release("0.4.0")),
+            rollingUpdateFrom(new Release("0.5.0")),
             rollingUpdateFrom(Release.previous()),
             redis(
                     SERVER,
@@ -55,6 +56,10 @@ class OperationsTest {
             raft(
                     "upgrade",
                     cluster -> RaftProcedures.upgrade(cluster, Release.previous()),
+                    "Restarting or upgrading the members"),
+            raft(
+                    "upgrade from 0.5.0",
+                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.5.0")),
                     "Restarting or upgrading the members"),
             raft(
                     "upgrade from 0.4.0",

@@ -41,12 +41,8 @@ final class ProcessCluster implements AutoCloseable {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)");
 
     /** The suite spends most of its time starting JVMs. */
-    private static final List<String> QUICK_START = List.of(
-            "-Xmn16m",
-            "-XX:MetaspaceSize=128m",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-XX:+UseTransparentHugePages");
+    private static final List<String> QUICK_START =
+            List.of("-Xmn16m", "-XX:MetaspaceSize=128m", "-XX:+UseTransparentHugePages");
 
     private final Path directory;
     private final List<String> names;

@@ -4,7 +4,7 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.sample.Browser;
-import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.File;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ServerTest
 class RollingDeploymentTest {
-
-    private static final String PREVIOUS = "0.5.0";
 
     /** Follows the map also while the tab is hidden. */
     private static final String RECORDER = """
@@ -97,17 +95,13 @@ class RollingDeploymentTest {
         }
     }
 
-    static Path releasedJar(String module) {
-        return Repository.root().resolve("sync-core/src/test/resources/releases/" + module + "-" + PREVIOUS + ".jar");
-    }
-
     private static Process startReleased(PresenceCluster cluster, int port, Path directory) throws IOException {
         List<String> classPath = new ArrayList<>(List.of(PresenceCluster.CLASS_PATH.split(File.pathSeparator, -1)));
         for (String module : List.of("sync-core", "sync-raft", "sync-jdbc", "sync-spring-boot-starter")) {
             assertThat(classPath.removeIf(entry -> entry.contains(module)))
                     .as(module)
                     .isTrue();
-            classPath.add(releasedJar(module).toString());
+            classPath.add(ReleasedJars.jar(module, ReleasedJars.previous()).toString());
         }
         return cluster.startProcess(
                 String.join(File.pathSeparator, classPath), port, directory, PresenceCluster.SHARED_SESSIONS);

@@ -10,6 +10,7 @@ import com.example.released.StateMethods;
 import com.example.released.Transcript;
 import io.distsync.backend.faults.Release;
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -104,12 +106,23 @@ class ReleasedProgramsTest {
         runs.forEach(ProgramRun::close);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("namedPrograms")
-    void programBehavesAsOnItsReleases(Class<?> program) throws IOException, InterruptedException {
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("programsOfThePreviousRelease")
+    void programBehavesAsOnThePreviousRelease(Class<?> program) throws IOException, InterruptedException {
+        compare(program, List.of(Release.previous()));
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("programsOfEarlierReleases")
+    @FullBuildTest
+    void programBehavesAsOnItsEarlierReleases(Class<?> program) throws IOException, InterruptedException {
+        compare(program, earlierReleasesOf(program));
+    }
+
+    private void compare(Class<?> program, List<Release> releases) throws IOException, InterruptedException {
         ProgramRun current = start(program, Release.current());
         List<ProgramRun> released = new ArrayList<>();
-        for (Release release : releasesOf(program)) {
+        for (Release release : releases) {
             released.add(start(program, release));
         }
         Map<Release, List<String>> references = new LinkedHashMap<>();
@@ -132,6 +145,14 @@ class ReleasedProgramsTest {
         }
     }
 
+    /** Without this check, a new release would leave the comparison with the previous release empty. */
+    @Test
+    void programOfSeveralReleasesNamesThePreviousOne() {
+        assertThat(programs().map(ReleasedProgramsTest::releasesOf).filter(releases -> releases.size() > 1))
+                .isNotEmpty()
+                .allSatisfy(releases -> assertThat(releases).endsWith(Release.previous()));
+    }
+
     private ProgramRun start(Class<?> program, Release release) throws IOException {
         ProgramRun run = new ProgramRun(program, classesOf(program), release, "-XX:SharedArchiveFile=" + archive());
         runs.add(run);
@@ -147,8 +168,17 @@ class ReleasedProgramsTest {
         return lines;
     }
 
-    static Stream<Named<Class<?>>> namedPrograms() {
+    static Stream<Named<Class<?>>> programsOfThePreviousRelease() {
+        return namedPrograms(program -> releasesOf(program).contains(Release.previous()));
+    }
+
+    static Stream<Named<Class<?>>> programsOfEarlierReleases() {
+        return namedPrograms(program -> !earlierReleasesOf(program).isEmpty());
+    }
+
+    private static Stream<Named<Class<?>>> namedPrograms(Predicate<Class<?>> condition) {
         return programs()
+                .filter(condition)
                 .filter(program -> program.getSimpleName().matches(System.getProperty("sync.test.programs", ".*")))
                 .map(program -> Named.of(program.getSimpleName(), program));
     }
@@ -164,6 +194,12 @@ class ReleasedProgramsTest {
     private static List<Release> releasesOf(Class<?> program) {
         return Stream.of(program.getAnnotation(Program.class).releases())
                 .map(Release::new)
+                .toList();
+    }
+
+    private static List<Release> earlierReleasesOf(Class<?> program) {
+        return releasesOf(program).stream()
+                .filter(release -> !release.equals(Release.previous()))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.web.BrowserApplication.Source;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.redis.RedisServer;
@@ -113,7 +114,7 @@ class BrowserReleaseTest {
     void nodesRunTheirReleases() {
         assertThat(get(published, "/libraries").body())
                 .contains("sync-core-" + release + ".jar", "sync-spring-boot-starter-" + release + ".jar");
-        assertThat(get(current, "/libraries").body()).doesNotContain("/resources/releases/");
+        assertThat(ReleasedJars.appearIn(get(current, "/libraries").body())).isFalse();
     }
 
     @Test

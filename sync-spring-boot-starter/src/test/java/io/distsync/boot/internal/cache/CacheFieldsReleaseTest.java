@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.testsupport.FieldShapes;
+import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** Compares the fields of cached values with those of 0.2.0. The release before it writes signatures without types. */
+@SlowTest
 class CacheFieldsReleaseTest {
 
     private final PayloadFormat<Object> current =

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.backend.PayloadFormat;
-import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.ReleasedJars;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.net.URL;
@@ -18,13 +18,10 @@ final class ReleasedFormatLoader extends URLClassLoader {
     static final List<String> PACKAGES = List.of("io.distsync", "java");
 
     ReleasedFormatLoader(String release) throws IOException {
-        super(
-                new URL[] {ReleasedFormatLoader.class.getResource("/releases/cache-format-" + release + ".jar")},
-                ReleasedFormatLoader.class.getClassLoader());
-        addURL(Repository.root()
-                .resolve("sync-core/src/test/resources/releases/sync-core-" + release + ".jar")
-                .toUri()
-                .toURL());
+        super(new URL[0], ReleasedFormatLoader.class.getClassLoader());
+        for (String module : List.of("cache-format", "sync-core")) {
+            addURL(ReleasedJars.jar(module, release).toUri().toURL());
+        }
     }
 
     @SuppressWarnings("unchecked") // The released class implements this type.
