@@ -72,4 +72,16 @@ class ScriptedConformanceTest extends SyncTestKit {
             }
         }
     }
+
+    @Nested
+    @FullBuildTest
+    class Locks extends SyncTestKit.Locks {}
+
+    @Nested
+    @FullBuildTest
+    class Semaphores extends SyncTestKit.Semaphores {}
+
+    @Nested
+    @FullBuildTest
+    class Counters extends SyncTestKit.Counters {}
 }

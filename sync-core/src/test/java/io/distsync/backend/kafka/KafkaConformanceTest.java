@@ -80,4 +80,28 @@ class KafkaConformanceTest extends SyncTestKit {
     @Nested
     @FullBuildTest
     class Jobs extends SyncTestKit.Jobs {}
+
+    @Nested
+    @FullBuildTest
+    class Locks extends SyncTestKit.Locks {}
+
+    @Nested
+    @FullBuildTest
+    class Semaphores extends SyncTestKit.Semaphores {}
+
+    @Nested
+    @FullBuildTest
+    class Counters extends SyncTestKit.Counters {}
+
+    @Nested
+    @FullBuildTest
+    class Elections extends SyncTestKit.Elections {}
+
+    @Nested
+    @FullBuildTest
+    class Registry extends SyncTestKit.Registry {}
+
+    @Nested
+    @FullBuildTest
+    class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
 }

@@ -2,6 +2,7 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SampledTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
@@ -24,4 +25,32 @@ class PostgresConformanceTest extends PostgresKit {
     @Nested
     @SampledTest
     class Service extends SyncTestKit.Service {}
+
+    @Nested
+    @FullBuildTest
+    class Semaphores extends SyncTestKit.Semaphores {}
+
+    @Nested
+    @FullBuildTest
+    class Elections extends SyncTestKit.Elections {}
+
+    @Nested
+    @FullBuildTest
+    class Registry extends SyncTestKit.Registry {}
+
+    @Nested
+    @FullBuildTest
+    class Configuration extends SyncTestKit.Configuration {}
+
+    @Nested
+    @FullBuildTest
+    class Shards extends SyncTestKit.Shards {}
+
+    @Nested
+    @FullBuildTest
+    class Jobs extends SyncTestKit.Jobs {}
+
+    @Nested
+    @FullBuildTest
+    class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
 }

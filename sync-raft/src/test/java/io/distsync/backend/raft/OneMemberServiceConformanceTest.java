@@ -7,12 +7,14 @@ import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the test kit on one member. {@link OneMemberBackendConformanceTest} runs the suite that needs a manual clock. */
 @ServerTest
+@FullBuildTest
 @WithoutSuites(SyncTestKit.Backend.class)
 @Lacks({LOSE_TOPIC, SHARED_CACHE_LEVEL})
 class OneMemberServiceConformanceTest extends SyncTestKit {

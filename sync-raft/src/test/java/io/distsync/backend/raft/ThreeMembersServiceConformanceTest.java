@@ -7,8 +7,10 @@ import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.WithoutSuites;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the test kit on three members. {@link ThreeMembersBackendConformanceTest} runs the suite that needs a manual clock. */
@@ -29,4 +31,36 @@ class ThreeMembersServiceConformanceTest extends SyncTestKit {
     protected ServiceFixture serviceFixture() {
         return CLUSTER.fixture();
     }
+
+    @Nested
+    @FullBuildTest
+    class Semaphores extends SyncTestKit.Semaphores {}
+
+    @Nested
+    @FullBuildTest
+    class Counters extends SyncTestKit.Counters {}
+
+    @Nested
+    @FullBuildTest
+    class Elections extends SyncTestKit.Elections {}
+
+    @Nested
+    @FullBuildTest
+    class Registry extends SyncTestKit.Registry {}
+
+    @Nested
+    @FullBuildTest
+    class Events extends SyncTestKit.Events {}
+
+    @Nested
+    @FullBuildTest
+    class Shards extends SyncTestKit.Shards {}
+
+    @Nested
+    @FullBuildTest
+    class Jobs extends SyncTestKit.Jobs {}
+
+    @Nested
+    @FullBuildTest
+    class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
 }

@@ -86,6 +86,7 @@ class ServiceConnectionsTest {
     }
 
     @Test
+    @FullBuildTest
     void postgresModeUsesTheContainer() {
         PostgresServer server = PostgresServer.shared();
         given(postgres.getJdbcUrl()).willReturn(server.url(server.createDatabase()));
