@@ -13,6 +13,7 @@ import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -81,16 +82,7 @@ class OverloadTest {
     }
 
     @ParameterizedTest(name = "{0} at {1} times the capacity")
-    @CsvSource({
-        "READS_AND_UPDATES, 2",
-        "READS_AND_UPDATES, 10",
-        "UPDATES_OF_MAP, 2",
-        "UPDATES_OF_MAP, 10",
-        "UPDATES_OF_STATES, 2",
-        "UPDATES_OF_STATES, 10",
-        "LARGE_PUTS, 2",
-        "LARGE_PUTS, 10"
-    })
+    @CsvSource({"READS_AND_UPDATES, 2", "UPDATES_OF_MAP, 10", "UPDATES_OF_STATES, 2", "LARGE_PUTS, 10"})
     @DisplayName("S42: an overloaded node keeps its throughput and its leases, and recovers within one timeout")
     @SlowTest
     void keepsThroughputAndLeases(Work work, int factor) {
@@ -199,8 +191,22 @@ class OverloadTest {
         assertThat(succeeded).isEqualTo(10_001);
     }
 
+    @ParameterizedTest(name = "{0} at {1} times the capacity")
+    @CsvSource({"READS_AND_UPDATES, 10", "UPDATES_OF_MAP, 2", "UPDATES_OF_STATES, 10", "LARGE_PUTS, 2"})
+    @FullBuildTest
+    void keepsThroughputAndLeasesAtTheOtherLoad(Work work, int factor) {
+        keepsThroughputAndLeases(work, factor);
+    }
+
     @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
-    @CsvSource({"2, 15", "10, 15", "2, 3", "10, 3"})
+    @CsvSource({"10, 15", "2, 3"})
+    @FullBuildTest
+    void holdersOfLocksMakeProgressAtTheOtherLoad(int factor, int leaseSeconds) {
+        holdersOfLocksMakeProgress(factor, leaseSeconds);
+    }
+
+    @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
+    @CsvSource({"2, 15", "10, 3"})
     @DisplayName(
             "S42: a flood of acquisitions leaves room for the work of the holders, and does not shorten their leases")
     @SlowTest

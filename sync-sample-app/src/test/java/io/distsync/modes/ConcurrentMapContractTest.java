@@ -13,6 +13,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.sample.SampleApplication;
 import io.distsync.testsupport.tier.EssentialTest;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,9 +42,16 @@ class ConcurrentMapContractTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @Test
     @ServerTest
+    void redisMode(@TempDir Path directory) throws IOException {
+        sharedMode(Store.Mode.REDIS, directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "REDIS", mode = EnumSource.Mode.EXCLUDE)
+    @ServerTest
+    @FullBuildTest
     void sharedMode(Store.Mode mode, @TempDir Path directory) throws IOException {
         try (Store store = new Store(mode, directory);
                 ConfigurableApplicationContext node = new SpringApplicationBuilder(SampleApplication.class)

@@ -104,4 +104,12 @@ class KafkaConformanceTest extends SyncTestKit {
     @Nested
     @FullBuildTest
     class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
+
+    @Nested
+    @FullBuildTest
+    class TopicInventory extends SyncTestKit.TopicInventory {}
+
+    @Nested
+    @FullBuildTest
+    class Backups extends SyncTestKit.Backups {}
 }

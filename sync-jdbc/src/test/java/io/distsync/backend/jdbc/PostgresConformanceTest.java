@@ -53,4 +53,12 @@ class PostgresConformanceTest extends PostgresKit {
     @Nested
     @FullBuildTest
     class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
+
+    @Nested
+    @FullBuildTest
+    class Events extends SyncTestKit.Events {}
+
+    @Nested
+    @FullBuildTest
+    class Counters extends SyncTestKit.Counters {}
 }

@@ -63,4 +63,16 @@ class ThreeMembersServiceConformanceTest extends SyncTestKit {
     @Nested
     @FullBuildTest
     class CoordinationInventory extends SyncTestKit.CoordinationInventory {}
+
+    @Nested
+    @FullBuildTest
+    class Service extends SyncTestKit.Service {}
+
+    @Nested
+    @FullBuildTest
+    class TopicInventory extends SyncTestKit.TopicInventory {}
+
+    @Nested
+    @FullBuildTest
+    class Configuration extends SyncTestKit.Configuration {}
 }

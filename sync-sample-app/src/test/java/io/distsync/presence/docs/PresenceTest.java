@@ -11,6 +11,7 @@ import io.distsync.presence.docs.PresenceApplication.Order;
 import io.distsync.sample.Browser;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,6 +102,7 @@ class PresenceTest {
 
     @Test
     @DisplayName("F46: a page equals the store after its node is killed under load and it resumes on another")
+    @FullBuildTest
     void pageResumesOnAnotherNode(@TempDir Path directory) throws IOException {
         int victimPort = Ports.free();
         int survivorPort = Ports.free();
