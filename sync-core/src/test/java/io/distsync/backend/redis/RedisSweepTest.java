@@ -78,6 +78,22 @@ class RedisSweepTest extends RedisTestCase {
 
     @ParameterizedTest(name = "general scripts only: {0}")
     @ValueSource(booleans = {false, true})
+    @DisplayName("B25: a renewal does not revive an overdue lease that no sweep has removed")
+    void overdueLeaseIsNotRenewed(boolean general) {
+        try (SyncBackend backend = open(NEVER, general ? RedisFixture::alwaysFallingBack : UnaryOperator.identity())) {
+            Committed entered = enter(backend, "lock", TopicOptions.defaults());
+            Lease lease =
+                    new Lease("lock", Objects.requireNonNull(entered.outcome(0)).key(), "lease");
+            assertThat(answer(backend.keepAlive(List.of(lease)))).isEmpty();
+
+            advance(LEASE);
+
+            assertThat(answer(backend.keepAlive(List.of(lease)))).containsExactly(lease);
+        }
+    }
+
+    @ParameterizedTest(name = "general scripts only: {0}")
+    @ValueSource(booleans = {false, true})
     void topicIsNotDueWhenItsLastLeaseIsReleased(boolean general) {
         try (SyncBackend backend = open(NEVER, general ? RedisFixture::alwaysFallingBack : UnaryOperator.identity())) {
             TopicOptions kept = TopicOptions.defaults();
