@@ -53,6 +53,25 @@ public interface DistributedSync<T> extends AutoCloseable {
     }
 
     /**
+     * {@linkplain #update Updates} the state or the entry, and returns what it was before, as {@link SyncMap#getAndUpdate} does.
+     *
+     * @throws io.distsync.error.ServiceClosedException if this handle is closed
+     * @since 0.7.0
+     */
+    default Versioned<T> getAndUpdate(UnaryOperator<T> update) {
+        throw notImplemented("getAndUpdate");
+    }
+
+    /**
+     * The asynchronous form of {@link #getAndUpdate}.
+     *
+     * @since 0.7.0
+     */
+    default CompletableFuture<Versioned<T>> getAndUpdateAsync(UnaryOperator<T> update) {
+        throw notImplemented("getAndUpdateAsync");
+    }
+
+    /**
      * Overwrites the state or the entry unconditionally, and removes its lease.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed

@@ -26,6 +26,7 @@ public final class Topic<T> {
     private final Type type;
     private final @Nullable Supplier<? extends T> initial;
     private final boolean conflated;
+    private final boolean functionsOnAnyThread;
     private final TopicOptions options;
     private final boolean hasOwnRetention;
 
@@ -34,12 +35,14 @@ public final class Topic<T> {
             Type type,
             @Nullable Supplier<? extends T> initial,
             boolean conflated,
+            boolean functionsOnAnyThread,
             TopicOptions options,
             boolean hasOwnRetention) {
         this.name = Limits.checkTopic(name);
         this.type = Objects.requireNonNull(type, "type");
         this.initial = initial;
         this.conflated = conflated;
+        this.functionsOnAnyThread = functionsOnAnyThread;
         this.options = options;
         this.hasOwnRetention = hasOwnRetention;
     }
@@ -50,12 +53,12 @@ public final class Topic<T> {
      * @throws IllegalArgumentException if the name is not a valid topic name
      */
     public static <T> Topic<T> of(String name, Class<T> type) {
-        return new Topic<>(name, type, null, false, TopicOptions.defaults(), false);
+        return new Topic<>(name, type, null, false, false, TopicOptions.defaults(), false);
     }
 
     /** Returns a topic with a generic value type. The caller must ensure that {@code T} is that type. */
     public static <T> Topic<T> ofGeneric(String name, Type type) {
-        return new Topic<>(name, type, null, false, TopicOptions.defaults(), false);
+        return new Topic<>(name, type, null, false, false, TopicOptions.defaults(), false);
     }
 
     /**
@@ -75,6 +78,7 @@ public final class Topic<T> {
                 type,
                 noArgumentConstructor(type),
                 annotation.conflated(),
+                annotation.functionsOnAnyThread(),
                 TopicOptions.defaults(),
                 false);
     }
@@ -85,18 +89,25 @@ public final class Topic<T> {
      * @throws IllegalArgumentException if the name is not a valid topic name
      */
     public Topic<T> withName(String other) {
-        return new Topic<>(other, type, initial, conflated, options, hasOwnRetention);
+        return new Topic<>(other, type, initial, conflated, functionsOnAnyThread, options, hasOwnRetention);
     }
 
     /**
      * Returns a copy with an initial value, which is the state while nothing is stored. The supplier is called each
-     * time the value is needed.
+     * time the value is needed, on any thread.
      *
      * <p>A service keeps the supplier from its first use of a topic name. If that first topic had no initial value, the
      * service rejects later topics of that name that declare an initial value.
      */
     public Topic<T> withInitial(Supplier<? extends T> value) {
-        return new Topic<>(name, type, Objects.requireNonNull(value, "value"), conflated, options, hasOwnRetention);
+        return new Topic<>(
+                name,
+                type,
+                Objects.requireNonNull(value, "value"),
+                conflated,
+                functionsOnAnyThread,
+                options,
+                hasOwnRetention);
     }
 
     /**
@@ -104,17 +115,30 @@ public final class Topic<T> {
      * broadcast, and all callers receive its version. Each function is still applied once, in order.
      */
     public Topic<T> withConflation() {
-        return new Topic<>(name, type, initial, true, options, hasOwnRetention);
+        return new Topic<>(name, type, initial, true, functionsOnAnyThread, options, hasOwnRetention);
+    }
+
+    /**
+     * Returns a copy whose update functions may run on any thread, such as that of another caller. Concurrent updates then need fewer
+     * switches between threads. Use it only if each function of the topic depends on nothing but its argument and the values that it has
+     * captured. The option is not stored, so nodes may differ in it.
+     *
+     * @since 0.7.0
+     */
+    public Topic<T> withFunctionsOnAnyThread() {
+        return new Topic<>(name, type, initial, conflated, true, options, hasOwnRetention);
     }
 
     /** Returns a copy with the given log retention. */
     public Topic<T> withRetention(TopicOptions.Retention retention) {
-        return new Topic<>(name, type, initial, conflated, options.withRetention(retention), true);
+        return new Topic<>(
+                name, type, initial, conflated, functionsOnAnyThread, options.withRetention(retention), true);
     }
 
     /** Returns a copy whose log records keys without values. Use it for large values that few nodes read. */
     public Topic<T> withKeysOnlyLog() {
-        return new Topic<>(name, type, initial, conflated, options.withLogPayloads(false), hasOwnRetention);
+        return new Topic<>(
+                name, type, initial, conflated, functionsOnAnyThread, options.withLogPayloads(false), hasOwnRetention);
     }
 
     /**
@@ -122,7 +146,14 @@ public final class Topic<T> {
      * rooms or locks.
      */
     public Topic<T> withIdleExpiry(Duration idle) {
-        return new Topic<>(name, type, initial, conflated, options.withIdleMillis(idle.toMillis()), hasOwnRetention);
+        return new Topic<>(
+                name,
+                type,
+                initial,
+                conflated,
+                functionsOnAnyThread,
+                options.withIdleMillis(idle.toMillis()),
+                hasOwnRetention);
     }
 
     /** Returns the name under which the store keeps the topic. */
@@ -145,6 +176,15 @@ public final class Topic<T> {
         return conflated;
     }
 
+    /**
+     * Returns whether any thread may run the update functions.
+     *
+     * @since 0.7.0
+     */
+    public boolean functionsOnAnyThread() {
+        return functionsOnAnyThread;
+    }
+
     /** Returns the storage options: the retention and contents of the log, and the idle expiry. */
     public TopicOptions options() {
         return options;
@@ -154,7 +194,8 @@ public final class Topic<T> {
     Topic<T> withDefaultRetention(TopicOptions.Retention retention) {
         return hasOwnRetention || options.retention().equals(retention)
                 ? this
-                : new Topic<>(name, type, initial, conflated, options.withRetention(retention), false);
+                : new Topic<>(
+                        name, type, initial, conflated, functionsOnAnyThread, options.withRetention(retention), false);
     }
 
     /** Creates the initial value, or returns {@code null} if the topic declares none. */
@@ -171,6 +212,7 @@ public final class Topic<T> {
                 && name.equals(other.name)
                 && type.equals(other.type)
                 && conflated == other.conflated
+                && functionsOnAnyThread == other.functionsOnAnyThread
                 && options.equals(other.options);
     }
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,13 @@ public abstract class HolderReadConformance extends RecipeConformance {
         ENTRY,
         REPLICA,
         CACHE
+    }
+
+    /** The way in which a node knows an entry. */
+    enum Memory {
+        STATE,
+        REPLICA,
+        OWN_WRITE
     }
 
     @BeforeEach
@@ -135,6 +143,40 @@ public abstract class HolderReadConformance extends RecipeConformance {
                 };
             }
         };
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("L22: the first run of a holder's function sees the write of the previous holder")
+    void lockOrdersFunctions(Memory memory) {
+        LateFeed feed = lateFeed(Set.of(name));
+        SyncService lagging = serviceOn(feed);
+        SyncService first = new Node().service();
+        List<String> vouchers = memory == Memory.STATE ? List.of("") : List.of("a", "b", "c");
+        vouchers.forEach(voucher ->
+                (memory == Memory.OWN_WRITE ? lagging : first).map(topic).put(voucher, 1));
+        if (memory == Memory.STATE) {
+            Nodes.join(lagging.syncAsync(topic));
+        } else if (memory == Memory.REPLICA) {
+            Nodes.join(lagging.map(topic).replicaAsync());
+        }
+        feed.start();
+        List<String> redeemed = new ArrayList<>();
+
+        for (SyncService node : List.of(first, lagging)) {
+            SyncLocks locks = closing(SyncLocks.using(node));
+            for (String voucher : vouchers) {
+                locks.runWithLock(
+                        name,
+                        BOUND,
+                        grant -> node.map(topic).compute(voucher, stored -> {
+                            stored.ifPresent(present -> redeemed.add(voucher));
+                            return Optional.empty();
+                        }));
+            }
+        }
+
+        assertThat(redeemed).isEqualTo(vouchers);
     }
 
     @Test

@@ -88,6 +88,24 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Threads of update functions")
+    class FunctionThreads extends FunctionThreadConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Updates that return the previous value")
+    class GetAndUpdate extends GetAndUpdateConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Queued operations")
     class Queueing extends QueueingConformance {
         @Override

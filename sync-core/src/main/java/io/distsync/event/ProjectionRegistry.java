@@ -42,6 +42,7 @@ final class ProjectionRegistry {
 
     static Topic<ProjectionRecord> topic(String name) {
         return Topic.of(name, ProjectionRecord.class)
+                .withFunctionsOnAnyThread()
                 .withInitial(() -> ProjectionRecord.INITIAL)
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS));
     }

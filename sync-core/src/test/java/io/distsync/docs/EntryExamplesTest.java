@@ -56,6 +56,30 @@ class EntryExamplesTest {
     }
 
     @Test
+    void claim() {
+        Topic<Integer> discounts = Topic.of("vouchers", Integer.class);
+        Topic<String> statuses = Topic.of("orders", String.class);
+        String code = "spring";
+        String id = "4711";
+        service.map(discounts).put(code, 10);
+        service.map(statuses).put(id, "paid");
+
+        for (SyncService node : List.of(cluster.node(), service)) {
+            SyncMap<Integer> vouchers = node.map(discounts);
+            SyncMap<String> orders = node.map(statuses);
+
+            Integer discount = vouchers.asMap().remove(code); // null if it was already redeemed
+
+            Versioned<String> before = orders.getAndUpdate(id, status -> status.equals("paid") ? "shipping" : status);
+            boolean isMine = before.value().equals("paid");
+
+            shown.add(discount + " " + isMine);
+        }
+
+        assertThat(shown).containsExactly("10 true", "null false");
+    }
+
+    @Test
     void session() {
         SyncMap<String> remote = cluster.node().map(Topic.of("sessions", String.class));
         remote.put("valid", "ada");

@@ -14,6 +14,12 @@ public interface EntryWrites<T> {
     /** Starts an {@link #update}. */
     CompletableFuture<Versioned<T>> updateAsync(String key, UnaryOperator<T> function, LeaseChoice lease);
 
+    /** Performs an {@link #update} that keeps the lease, and returns the input of the function's last run. */
+    Versioned<T> getAndUpdate(String key, UnaryOperator<T> function);
+
+    /** Starts a {@link #getAndUpdate}. */
+    CompletableFuture<Versioned<T>> getAndUpdateAsync(String key, UnaryOperator<T> function);
+
     /** Overwrites the value unconditionally. */
     Versioned<T> put(String key, T value, LeaseChoice lease);
 

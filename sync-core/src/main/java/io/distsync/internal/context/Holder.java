@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** A thread with open sections of {@link Holders}. Its highest grant stands for all of them. */
 public final class Holder {
 
-    /* Threads. Any thread may close a section. Only the holder's own thread calls the other methods. */
+    /* Threads. Any thread may close a section. Only the holder's own thread calls the other methods, or a combiner for which it waits. */
 
     private static final Logger log = LoggerFactory.getLogger(Holder.class);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -84,7 +84,12 @@ public final class Holder {
 
     /** Returns whether a read that began at this time may still wait. */
     public boolean hasTime(long readNanos) {
-        return clock.nanos() - readNanos < maxWaitNanos;
+        return remainingNanos(readNanos) > 0;
+    }
+
+    /** Returns how long a read that began at this time may still wait. */
+    public long remainingNanos(long readNanos) {
+        return maxWaitNanos - (clock.nanos() - readNanos);
     }
 
     /** Returns whether an outage has already cost this thread its wait, so that it waits for no further copy. */
@@ -94,7 +99,7 @@ public final class Holder {
 
     /** Waits for a check until the limit has passed since the given time. Returns whether the check has ended. */
     boolean await(CompletableFuture<?> check, long sinceNanos) throws InterruptedException {
-        long leftNanos = maxWaitNanos - (clock.nanos() - sinceNanos);
+        long leftNanos = remainingNanos(sinceNanos);
         if (leftNanos > 0) {
             clock.await(check, leftNanos);
             overdue = check;

@@ -89,6 +89,15 @@ final class Draft<T> {
         return entry(key).payload();
     }
 
+    /** Returns the payload from which the next operation on a cached key would start. */
+    @Nullable
+    Payload inputOf(String key) {
+        DraftEntry entry = entry(key);
+        return entry.assumed != null || entry.isWritten()
+                ? entry.payload()
+                : Objects.requireNonNull(cache.get(key)).payload();
+    }
+
     /** Caches the written entries with the versions that the store assigned. */
     void updateCache(Committed committed) {
         if (firstEntry != null) {

@@ -6,9 +6,7 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Turns;
 import io.distsync.internal.concurrent.CombiningLock;
-import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +36,6 @@ final class TurnKeeper<T> {
 
     /** A first conflict usually shows only that the cache was outdated. */
     private static final int CONFLICTS_BEFORE_TURN = 2;
-
-    /** A batch takes no further operations after this time, so that its commit arrives within the turn. */
-    private static final Duration DRAFT_TIME = Duration.ofMillis(100);
 
     /** The threads that run the functions of a topic with a place. Each write asks, and an empty set is cheaper than a thread-local. */
     private static final Set<Thread> OCCUPYING = ConcurrentHashMap.newKeySet();
@@ -91,6 +87,18 @@ final class TurnKeeper<T> {
             return WriteOperation.Waiting.NEVER;
         }
         return write.isBlocking() ? WriteOperation.Waiting.ASIDE : WriteOperation.Waiting.IN_LINE;
+    }
+
+    /** Runs the functions of a topic with a place. */
+    static <R> @Nullable R whileOccupying(Supplier<@Nullable R> functions) {
+        boolean outermost = OCCUPYING.add(Thread.currentThread());
+        try {
+            return functions.get();
+        } finally {
+            if (outermost) {
+                OCCUPYING.remove(Thread.currentThread());
+            }
+        }
     }
 
     // --- before a commit --------------------------------------------------------------------------------------------
@@ -242,21 +250,9 @@ final class TurnKeeper<T> {
         return slice.onPlanning(client.context().time().nanos());
     }
 
-    /** Applies the operations of the batch, within a limited time if other nodes may be waiting. */
-    Draft<T> draft(List<WriteOperation<T, ?>> batch) {
-        if (held.isEmpty() && aside.isEmpty()) {
-            return planner.draft(batch, () -> true);
-        }
-        TimeSource time = client.context().time();
-        long deadlineNanos = time.nanos() + DRAFT_TIME.toNanos();
-        boolean outermost = OCCUPYING.add(Thread.currentThread());
-        try {
-            return planner.draft(batch, () -> time.nanos() - deadlineNanos < 0);
-        } finally {
-            if (outermost) {
-                OCCUPYING.remove(Thread.currentThread());
-            }
-        }
+    /** Returns whether the topic has a turn or waits for one. */
+    boolean hasPlace() {
+        return !held.isEmpty() || !aside.isEmpty();
     }
 
     // --- after a commit ---------------------------------------------------------------------------------------------

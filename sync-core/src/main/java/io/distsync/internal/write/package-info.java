@@ -5,9 +5,9 @@
  *
  * <ol>
  *   <li>{@link io.distsync.internal.write.TopicCalls}, the only public type, creates an operation.
- *   <li>{@code UpdatePipeline} queues the operation and forms batches.
+ *   <li>{@code UpdatePipeline} queues the operation and forms batches. {@code FunctionHandOver} finds the thread of each function.
  *   <li>{@code CommitAttempt} commits one batch, and retries as {@code CommitState} decides.
- *   <li>{@code CommitPlanner} applies the batch to the cached entries, which yields a {@code Draft} of the commit.
+ *   <li>{@code CommitPlanner} supplies the cached entries. {@code Drafting} applies the batch to them, which yields a {@code Draft}.
  *   <li>{@code Operation} holds the outcome of one call, and wakes the caller.
  *   <li>{@code TopicClient} sends each request to the backend.
  * </ol>

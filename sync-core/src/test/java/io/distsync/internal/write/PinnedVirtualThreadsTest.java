@@ -23,9 +23,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -78,7 +80,7 @@ class PinnedVirtualThreadsTest {
         }
     };
     private final SyncService service =
-            SyncService.builder(store).timeout(BOUND).build();
+            SyncService.builder(store).timeout(BOUND).shutdownGrace(BOUND).build();
 
     @AfterEach
     void close() {
@@ -116,6 +118,47 @@ class PinnedVirtualThreadsTest {
         mayReply.complete(true);
 
         assertThat(calls.get(0)).succeedsWithin(BOUND).isEqualTo(12L);
+    }
+
+    @Test
+    @DisplayName("S48: a caller that has lost its place still runs its function itself, before the service closes")
+    void functionOfACallerWithoutACarrierStaysOnItsThread() {
+        ThreadLocal<Long> step = ThreadLocal.withInitial(() -> 0L);
+        Supplier<?> update = () -> {
+            step.set(1L);
+            return service.optimisticUpdate(TOPIC, count -> count + step.get());
+        };
+        holdReplies();
+        for (int i = 0; i < 5; i++) {
+            startUntilItWaits(update);
+        }
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        for (int i = 0; i < CARRIERS; i++) {
+            CompletableFuture<Boolean> hasCarrier = new CompletableFuture<>();
+            startVirtualThread(() -> {
+                hasCarrier.complete(true);
+                while (isBusy.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+            hasCarrier.join();
+        }
+        Thread closing = new Thread(service::close);
+        try {
+            mayReply.complete(true);
+            if (Runtime.version().feature() < 24) {
+                assertThat(service.sendAsync(TOPIC, 100L)).succeedsWithin(BOUND);
+            }
+            closing.start();
+            eventually().until(() -> closing.getState() != Thread.State.RUNNABLE);
+        } finally {
+            isBusy.set(false);
+        }
+
+        calls.forEach(call -> assertThat(call).succeedsWithin(BOUND));
+        try (SyncService reader = SyncService.using(store)) {
+            assertThat(reader.sync(TOPIC).get()).isEqualTo(Runtime.version().feature() < 24 ? 104L : 5L);
+        }
     }
 
     @Test

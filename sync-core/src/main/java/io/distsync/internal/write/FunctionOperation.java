@@ -1,0 +1,109 @@
+package io.distsync.internal.write;
+
+import io.distsync.backend.Payload;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write whose value comes from a function. The function of a blocking call runs only inside that call. The function of an asynchronous
+ * call runs inside that call, or in a task of the dispatcher (S48).
+ */
+abstract class FunctionOperation<T, R> extends BatchableOperation<T, R> {
+
+    /*
+     * The operation remembers its last run. Any combiner may add that run to a draft in which the entry has the identical payload, so a
+     * conflict on another key wakes no caller. No other run is remembered, so the committed run is always the last one.
+     *
+     * Threads. The caller sets `holderCall` before it publishes the operation. Only the combiner accesses the mutable fields after that.
+     */
+
+    private final FunctionCaller functions;
+
+    private boolean hasRun;
+    private @Nullable Payload input;
+    private @Nullable UpdateRun<T> result;
+    private @Nullable Throwable failure;
+
+    private @Nullable HolderCall holderCall;
+    private int absences;
+
+    FunctionOperation(TopicClient<T> client, FunctionCaller functions, String key) {
+        super(client, key);
+        this.functions = functions;
+    }
+
+    /** Runs the function on the stored payload, if any. Returns {@code null} if the entry is to be absent. */
+    abstract @Nullable UpdateRun<T> run(@Nullable Payload stored);
+
+    final <V> V call(UnaryOperator<V> function, V before) {
+        return functions.call(function, before);
+    }
+
+    @Override
+    final void markBlocking() {
+        super.markBlocking();
+        holderCall = HolderCall.ofCurrentThread(client().context().holders());
+    }
+
+    @Override
+    final String spanName() {
+        return "update";
+    }
+
+    @Override
+    public final boolean hasFunction() {
+        return true;
+    }
+
+    @Override
+    final String requiredKey() {
+        return key();
+    }
+
+    /** Returns whether the current thread must not add this operation to the draft. */
+    final boolean needsOtherThread(Draft<T> draft, @Nullable Operation<T, ?> host) {
+        boolean mayRun = host == this ? !isDone() : host == null && !isBlocking();
+        return !mayRun && !format().topic().functionsOnAnyThread() && !hasRunOn(draft.inputOf(key()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // comparing the contents could cost more than the run
+    private boolean hasRunOn(@Nullable Payload stored) {
+        return hasRun && input == stored;
+    }
+
+    /** Returns the result of {@link #run} for the payload, or throws its exception. */
+    final @Nullable UpdateRun<T> resultFor(@Nullable Payload stored) throws Throwable {
+        if (!hasRunOn(stored)) {
+            hasRun = true;
+            input = stored;
+            try {
+                result = run(stored);
+                failure = null;
+            } catch (Throwable e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return result;
+    }
+
+    /** Returns {@code null} unless the function must start from an entry that is as new as the grant of its caller. */
+    final @Nullable HolderCall holderCall() {
+        return holderCall;
+    }
+
+    final void waiveHolderRead() {
+        holderCall = null;
+    }
+
+    /** Returns how often a batch has continued without this operation. */
+    final int absences() {
+        return absences;
+    }
+
+    final void countAbsence() {
+        absences++;
+    }
+}
