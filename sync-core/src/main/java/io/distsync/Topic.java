@@ -216,6 +216,13 @@ public final class Topic<T> {
                 && options.equals(other.options);
     }
 
+    /** Returns all that {@link #accepts} compares. */
+    String describe() {
+        return this + " with " + options + (conflated ? ", conflation" : "")
+                + (functionsOnAnyThread ? ", functions on any thread" : "")
+                + (initial == null ? ", no initial value" : "");
+    }
+
     @Override
     public String toString() {
         return "Topic[" + name + ", " + type.getTypeName() + "]";

@@ -165,7 +165,7 @@ abstract class FunctionThreadConformance {
 
         callers.forEach(Together.Running::result);
         assertThat(threads).hasSizeLessThan(callers.size());
-        assertThatThrownBy(() -> node.map(plain)).hasMessageContaining("other options");
+        assertThatThrownBy(() -> node.map(plain)).hasMessageContainingAll("other options", "functions on any thread");
         assertThat(nodes().open()
                         .optimisticUpdate(plain, state -> state.plus(1))
                         .value())

@@ -20,12 +20,11 @@ final class FunctionHandOver<T> {
      * does not accept in time, the batch continues without its remaining virtual callers. Each of them queues again when it wakes up. The
      * carriers may be merely busy, so its next invitation lasts longer.
      *
-     * Threads. The combiner calls moveTo(). Any thread may call absentCount() and close().
+     * Threads. The combiner calls moveTo(). Any thread may call the other methods.
      */
 
     private static final Duration FIRST_INVITATION = Duration.ofMillis(5);
-    private static final int INVITATION_GROWTH = 4;
-    private static final int MAX_GROWTH_STEPS = 3;
+    private static final int MAX_DOUBLINGS = 3;
 
     private final TopicClient<T> client;
     private final CombiningLock<WriteOperation<T, ?>> lock;
@@ -66,7 +65,7 @@ final class FunctionHandOver<T> {
     /** See {@link Carriers}. */
     private void invite(FunctionOperation<T, ?> function, CommitAttempt<T> attempt) {
         AtomicBoolean isOver = new AtomicBoolean();
-        long factor = (long) Math.pow(INVITATION_GROWTH, Math.min(function.absences(), MAX_GROWTH_STEPS));
+        long factor = 1L << Math.min(function.absences(), MAX_DOUBLINGS);
         Runnable onTimeout = () -> {
             if (isOver.compareAndSet(false, true)) {
                 dispatcher().execute(() -> continueWithoutCaller(attempt));

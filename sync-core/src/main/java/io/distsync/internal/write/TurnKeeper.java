@@ -255,6 +255,11 @@ final class TurnKeeper<T> {
         return !held.isEmpty() || !aside.isEmpty();
     }
 
+    /** Keeps no turn for writes that have left their batch. Their callers may need the carriers of threads that wait for this turn. */
+    void forget(List<? extends WriteOperation<T, ?>> absent) {
+        held.forEach(turn -> turn.writes().removeAll(absent));
+    }
+
     // --- after a commit ---------------------------------------------------------------------------------------------
 
     void onConflict(List<WriteOperation<T, ?>> batch, CommitResult.Conflict conflict) {
