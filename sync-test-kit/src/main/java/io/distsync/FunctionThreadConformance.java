@@ -80,7 +80,8 @@ abstract class FunctionThreadConformance {
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
         List<Together.Running<?>> callers = new ArrayList<>();
-        for (String user : "abcdefghijkl".split("")) {
+        for (char letter = 'a'; letter <= 'l'; letter++) {
+            String user = String.valueOf(letter);
             callers.add(queue(node, () -> as(user, () -> node.optimisticUpdate(topic, state -> state.noting(user())))));
         }
 

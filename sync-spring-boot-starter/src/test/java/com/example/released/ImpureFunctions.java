@@ -33,6 +33,7 @@ public class ImpureFunctions {
         run(ImpureFunctions.class, ImpureFunctions::updateBehindABlockedFunction, "--sync.timeout=60s");
     }
 
+    @SuppressWarnings("NullAway") // One function returns null on purpose.
     private void updateBehindABlockedFunction() {
         CompletableFuture<Integer> step = new CompletableFuture<>();
         queue(
