@@ -62,6 +62,7 @@ public final class RedisFleets {
     public static List<Comparison> libraries(Mode mode) {
         List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
                 REPLICATED,
+                new Mode.Peer<>("distsync, `functionsOnAnyThread`", fleet -> ServiceMap.onAnyThread(services(fleet))),
                 new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing),
                 new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing),
                 new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached),

@@ -26,6 +26,11 @@ public record ServiceMap(SyncMap<AppState> map, boolean hasReplica) implements S
         return () -> new ServiceMap(services.get().map(Topic.of(AppState.class)), true);
     }
 
+    /** As {@link #of}, but any thread may run the update functions. */
+    public static Supplier<SharedMap> onAnyThread(Supplier<SyncService> services) {
+        return () -> new ServiceMap(services.get().map(Topic.of(AppState.class).withFunctionsOnAnyThread()), false);
+    }
+
     @Override
     public void preload() {
         if (hasReplica) {

@@ -36,6 +36,7 @@ public final class FiguresPage {
         LOOPBACK,
         OVERLOAD,
         KEYS,
+        CALLS,
         LIBRARIES;
 
         /** Returns the part with this name on the command line. */
@@ -98,6 +99,12 @@ public final class FiguresPage {
                         MapTable.HEADER,
                         fleets.randomArrivals().stream().flatMap(MapTable::rows));
             }
+            case CALLS ->
+                fill(
+                        PERFORMANCE,
+                        "calls",
+                        CallTable.HEADER,
+                        fleets.everydayCalls().stream().map(CallTable::row));
             case LIBRARIES -> writeLibraries();
         }
     }

@@ -7,6 +7,7 @@ import io.distsync.benchmarks.runner.Rounds;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -60,6 +61,19 @@ final class FleetRuns {
                 hotKey,
                 randomKeys,
                 measure(find(LIBRARIES + "listener", 1, DELAY), brief));
+    }
+
+    /** Each call first runs without a delay, to get its code compiled. */
+    List<Figures> everydayCalls() {
+        List<String> names = Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
+                .map(Comparison::name)
+                .filter(name -> name.startsWith("calls-") || name.equals(LIBRARIES + "put-all"))
+                .sorted(Comparator.comparing(name -> name.startsWith(LIBRARIES)))
+                .toList();
+        names.forEach(name -> new Rounds(0, 5, turn).run(find(name, 1, Duration.ZERO)));
+        return names.stream()
+                .map(name -> measure(find(name, 1, DELAY), new Rounds(2, 5, turn)))
+                .toList();
     }
 
     List<Figures> randomKeys() {

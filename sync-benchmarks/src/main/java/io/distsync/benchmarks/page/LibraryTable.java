@@ -25,7 +25,7 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
             | Contender | One thread | Hot key | Random keys | Listener | Random keys with a replica |
             |---|---|---|---|---|---|""";
 
-    /** Returns the medians of all contenders. That of a peer is bold if it is better than that of distsync without a replica. */
+    /** Returns the medians of all contenders. After the first two rows, one is bold if it is better than that of distsync without a replica. */
     Stream<String> medians() {
         return contendersFrom(0)
                 .map(contender -> row(
@@ -46,10 +46,12 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
     Stream<String> summary(String library, String script) {
         return Stream.of(
                 row(nameOf(0), figures -> figures.median(0)),
-                row(
-                        library,
-                        figures -> best(figures, name -> !name.startsWith("Lua") && !name.contains("EntryProcessor"))),
+                row(library, figures -> best(figures, LibraryTable::isLibrary)),
                 row(script, figures -> best(figures, name -> name.startsWith("Lua"))));
+    }
+
+    private static boolean isLibrary(String name) {
+        return Stream.of("distsync", "Lua", "EntryProcessor").noneMatch(name::contains);
     }
 
     private String best(Figures figures, Predicate<String> names) {

@@ -91,11 +91,26 @@ class FiguresPageTest {
                 .contains("|  | Hazelcast | 4/s | 2.5 | 0.5 (0.5–0.5) | 0.75 (0.75–0.75) |");
     }
 
+    @Test
+    void callHasBothFiguresAndItsTitleWithoutTheMode() {
+        Comparison call = new Comparison(
+                "put-all", "`putAll` of 10,000 rows, Redis, 1 node", Metric.RATE, named("distsync", "peer"));
+
+        assertThat(CallTable.row(new Figures(call, List.of(List.of(2.0), List.of(8.0)), List.of())))
+                .isEqualTo("| `putAll` of 10,000 rows | 2/s | 8/s | 0.25 (0.25–0.25) |");
+    }
+
     private static LibraryTable libraries() {
-        List<Contender> contenders =
-                named("distsync", "distsync with a replica", "Redisson", "Hazelcast", "EntryProcessor", "Lua");
+        List<Contender> contenders = named(
+                "distsync",
+                "distsync with a replica",
+                "distsync, option",
+                "Redisson",
+                "Hazelcast",
+                "EntryProcessor",
+                "Lua");
         List<List<Double>> values =
-                Stream.of(2.0, 3.0, 1.0, 4.0, 9.0, 8.0).map(List::of).toList();
+                Stream.of(2.0, 3.0, 5.0, 1.0, 4.0, 9.0, 8.0).map(List::of).toList();
         List<Cost> costs = Collections.nCopies(values.size(), new Cost(10, 25, 0, 3, 0, 1, List.of()));
         Figures rates = new Figures(new Comparison("keys", "Keys", Metric.RATE, contenders), values, costs);
         return new LibraryTable(
