@@ -90,6 +90,7 @@ class Jackson2AnnotationsTest {
         assertThat(messages())
                 .satisfiesExactly(
                         line -> assertThat(line).contains(Customer.class.getName(), "@JsonSerialize on phone"),
+                        line -> assertThat(line).contains(Holder.class.getName(), "loses the class"),
                         line -> assertThat(line).contains(Grade.class.getName(), "@JsonSerialize on the class"));
     }
 

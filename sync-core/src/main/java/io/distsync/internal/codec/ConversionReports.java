@@ -3,11 +3,12 @@ package io.distsync.internal.codec;
 import io.distsync.internal.codec.ValueComparison.Difference;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns about the accepted changes to the values of one type, once for texts and once for the rest. No warning contains a value. */
+/** Warns about the accepted changes to the values of one type, once for each log event. No warning contains a value. */
 final class ConversionReports {
 
     private static final Logger log = LoggerFactory.getLogger(ConversionReports.class);
@@ -36,6 +37,27 @@ final class ConversionReports {
             if (other != null) {
                 reportValue(value, other.toString());
             }
+        }
+    }
+
+    /** Warns that an untyped property holds an object, whose class the JSON does not name. */
+    void reportObjectReadAsMap(JsonForm<?> form, Object value, Object copy) {
+        if (logLimiter.hasLogged(LogEvent.TYPE_CLASS_LOST)) {
+            return;
+        }
+        Difference difference = new JsonComparison(form) {
+            @Override
+            boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
+                return !(read instanceof Map) && super.acceptsConversion(written, read);
+            }
+        }.compare(value, copy);
+        if (difference != null && logLimiter.isFirst(LogEvent.TYPE_CLASS_LOST)) {
+            LogEvent.TYPE_CLASS_LOST
+                    .on(log)
+                    .log(
+                            "A {} loses the class of an object once it is stored: {}. Unless its readers expect a map, declare that class instead of Object",
+                            value.getClass().getName(),
+                            difference);
         }
     }
 

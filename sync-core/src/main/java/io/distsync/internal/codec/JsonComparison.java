@@ -33,6 +33,9 @@ class JsonComparison extends ValueComparison {
     /** Whether an accepted conversion may have changed more than the class of an untyped number. */
     boolean mayHaveAcceptedChange;
 
+    /** Whether an object in an untyped property is read as a map. */
+    boolean hasObjectReadAsMap;
+
     JsonComparison(JsonForm<?> form) {
         this.form = form;
     }
@@ -59,6 +62,7 @@ class JsonComparison extends ValueComparison {
                                     == 0);
         }
         if (written.getClass() != read.getClass() && isUntyped(read)) {
+            hasObjectReadAsMap |= read instanceof Map;
             return ApplicationFields.isLeaf(written.getClass())
                     || !form.layout(written.getClass()).hidesFields();
         }

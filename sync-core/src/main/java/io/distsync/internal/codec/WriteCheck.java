@@ -44,6 +44,9 @@ final class WriteCheck<T> {
             Difference difference = comparison.compare(value, reading.value());
             if (difference == null && comparison instanceof JsonComparison json && json.mayHaveAcceptedChange) {
                 reports.report(form, value, reading.value(), null);
+                if (json.hasObjectReadAsMap) {
+                    reports.reportObjectReadAsMap(form, value, reading.value());
+                }
             }
             return new Result<>(
                     form, bytes, reading.value(), difference, difference == null ? null : difference.toString());
