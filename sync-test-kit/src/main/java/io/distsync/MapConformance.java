@@ -209,7 +209,8 @@ abstract class MapConformance {
                 .isEqualTo(Counter.of(1));
         SyncMap<Counter> without = node.map(nodes().uninitialised());
         assertThatThrownBy(() -> without.update("key", state -> state.plus(1)))
-                .isInstanceOf(AbsentStateException.class);
+                .isInstanceOf(AbsentStateException.class)
+                .hasMessageContainingAll("put", "no-argument constructor", "withInitial");
     }
 
     @Test
