@@ -136,12 +136,15 @@ class RedisCommonScriptsTest extends RedisTestCase {
         Random random = new Random(seed);
         TopicOptions options =
                 TopicOptions.defaults().withRetention(seed == 1 ? Retention.everything() : Retention.changes(256));
-        fast.close();
-        fast = open(
-                FAST, script -> script.replace("\nreturn 'C'", "\nredis.call('INCR', '" + DECIDED + "') return 'C'"));
+        reopenCountingUpdates();
         for (int step = 0; step < 600; step++) {
+            boolean hasLease = !String.valueOf(server.call("ZCARD", FAST + "lease:{" + TOPIC + "}"))
+                    .equals("0");
             String description =
                     commit(step % 9 == 8 ? sent.get(random.nextInt(step)) : nextUpdate(random, options, step));
+            if (hasLease) {
+                reopenCountingUpdates(); // A backend that has met a lease skips the fast script for a while.
+            }
             server.call("INCRBY", RedisFixture.NOW, String.valueOf(random.nextInt(100)));
             if (step % 100 == 99) {
                 assertThat(stored(FAST)).as(description).isEqualTo(stored(GENERAL));
@@ -150,6 +153,12 @@ class RedisCommonScriptsTest extends RedisTestCase {
             }
         }
         assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED)))).isGreaterThan(200);
+    }
+
+    private void reopenCountingUpdates() {
+        fast.close();
+        fast = open(
+                FAST, script -> script.replace("\nreturn 'C'", "\nredis.call('INCR', '" + DECIDED + "') return 'C'"));
     }
 
     /** Returns an update of the single state, or sometimes a write that invalidates the assumption of the next one. */
