@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An object that readers receive as a map is stored, and its writer is told. */
+/** The codec warns if an untyped property turns an object into a map. */
 class UntypedObjectsTest {
 
     private static final String CLASS_LOST = "sync.type.class_lost";
