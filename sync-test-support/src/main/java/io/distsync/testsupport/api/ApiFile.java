@@ -13,10 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The recorded public API of a module: a text file with one line per element.
- *
- * <p>A missing element fails the build. A new element fails the build until {@code -Dsync.test.docs=write} has added
- * its line. That option never removes a missing element.
+ * The recorded public API of a module: a text file with one line per element, in which a review sees each change. A
+ * difference fails the build until {@code -Dsync.test.docs=write} has recorded it.
  */
 public final class ApiFile {
 
@@ -46,49 +44,23 @@ public final class ApiFile {
     /**
      * Compares the recorded API with what the module offers.
      *
-     * @throws AssertionError if something recorded is missing, if implementations by users would no longer compile, or if
-     *     something new is not recorded
+     * @throws AssertionError if they differ, and the build does not write documents
      */
     public void verify(PublicApi api) {
-        verifyNothingIsMissing(api);
-        verifyImplementationsStayComplete(api);
-        Set<String> added = new TreeSet<>(api.elements());
-        added.removeAll(recorded);
-        if (added.isEmpty()) {
-            return;
-        }
-        if (!Repository.isWriting()) {
-            throw new AssertionError(text(
-                    file + " lacks these elements. If they are meant for users, add them with " + Repository.WRITE
-                            + ":",
-                    added));
-        }
-        added.addAll(recorded);
-        added.removeIf(element -> !api.isThere(element)); // a method that is no longer abstract, for example
-        write(added);
-    }
-
-    private void verifyNothingIsMissing(PublicApi api) {
-        List<String> removed =
-                recorded.stream().filter(element -> !api.offers(element)).toList();
-        if (!removed.isEmpty()) {
-            throw new AssertionError(text(
-                    "Programs written against earlier releases use these elements of " + file
-                            + ". Keep them, and deprecate them if they have a successor:",
-                    removed));
+        if (Repository.isWriting()) {
+            write(api.elements());
+        } else if (!recorded.equals(api.elements())) {
+            throw new AssertionError("The API differs from " + file + ". If that is intended, record it with "
+                    + Repository.WRITE + ", and give each break an upgrade step in the changelog:"
+                    + difference("-", recorded, api.elements()) + difference("+", api.elements(), recorded));
         }
     }
 
-    private void verifyImplementationsStayComplete(PublicApi api) {
-        List<String> demanded = api.elements().stream()
-                .filter(element -> !recorded.contains(element) && PublicApi.isDemandOnKnownType(element, recorded))
-                .toList();
-        if (!demanded.isEmpty()) {
-            throw new AssertionError(text(
-                    "Implementations by users lack these methods. Give them a default implementation, or attributes of"
-                            + " annotations a default value:",
-                    demanded));
-        }
+    private static String difference(String sign, Set<String> elements, Set<String> others) {
+        return elements.stream()
+                .filter(element -> !others.contains(element))
+                .map(element -> "\n" + sign + " " + element)
+                .collect(Collectors.joining());
     }
 
     private void write(Collection<String> elements) {
@@ -102,9 +74,5 @@ public final class ApiFile {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static String text(String message, Collection<String> elements) {
-        return message + elements.stream().collect(Collectors.joining("\n  ", "\n  ", ""));
     }
 }

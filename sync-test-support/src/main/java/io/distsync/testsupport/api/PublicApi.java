@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,18 +39,15 @@ public final class PublicApi {
      *   method io.distsync.SyncMap.get(String): Optional<V> abstract
      *
      * A type has one line for itself, one for each public supertype, and one for each member. A member that it inherits from
-     * another public type of the module is a line of that type only; it still counts as offered, so a member may move up.
-     * The same holds for a public superclass in another module.
+     * another public type of the module is a line of that type only.
      *
-     * "abstract" marks a method that implementations by users must have, "final" what they cannot override or extend. Both may
-     * disappear, neither may be added. A class may also lose "sealed".
+     * "abstract" marks a method that implementations by users must have, "final" what they cannot override or extend.
      */
 
     private static final String ABSTRACT = " abstract";
     private static final String FINAL = " final";
 
     private final Set<String> elements = new TreeSet<>();
-    private final Set<String> inherited = new TreeSet<>();
     private final Predicate<Class<?>> isPublished;
 
     private PublicApi(Predicate<Class<?>> isPublished) {
@@ -81,29 +77,6 @@ public final class PublicApi {
 
     Set<String> elements() {
         return Collections.unmodifiableSet(elements);
-    }
-
-    /** Whether a program that uses the recorded element still works. */
-    boolean offers(String recorded) {
-        return isThere(recorded)
-                || isThere(recorded.replace(" sealed class", " class"))
-                || Stream.of(ABSTRACT, FINAL)
-                        .anyMatch(mark -> recorded.endsWith(mark)
-                                && isThere(recorded.substring(0, recorded.length() - mark.length())));
-    }
-
-    boolean isThere(String element) {
-        return elements.contains(element) || inherited.contains(element);
-    }
-
-    /** Whether the element is a method that implementations of an already recorded type would have to add. */
-    static boolean isDemandOnKnownType(String element, Collection<String> recorded) {
-        if (!element.startsWith("method ") || !element.endsWith(ABSTRACT)) {
-            return false;
-        }
-        String method = element.substring("method ".length(), element.indexOf('('));
-        String type = "type " + method.substring(0, method.lastIndexOf('.'));
-        return recorded.stream().anyMatch(line -> line.startsWith(type + " ") || line.startsWith(type + "<"));
     }
 
     // --- types ------------------------------------------------------------------------------------------------------
@@ -162,8 +135,7 @@ public final class PublicApi {
         Arrays.stream(type.getDeclaredConstructors()).forEach(constructor -> addConstructor(type, constructor));
         addMembers(type, type);
         supertypes.stream()
-                .filter(supertype ->
-                        isOfModule(supertype, type) || (!supertype.isInterface() && isPublished.test(supertype)))
+                .filter(supertype -> isOfModule(supertype, type) && !isPublished.test(supertype))
                 .forEach(supertype -> addMembers(type, supertype));
     }
 
@@ -228,16 +200,15 @@ public final class PublicApi {
 
     /** Adds the members that the type declares or inherits from the given supertype. */
     private void addMembers(Class<?> type, Class<?> declaring) {
-        Set<String> target = type != declaring && isPublished.test(declaring) ? inherited : elements;
         for (Field field : declaring.getDeclaredFields()) {
             if (isForUsers(type, field)) {
-                target.add("field " + name(type) + "." + field.getName() + ": " + text(field.getGenericType())
+                elements.add("field " + name(type) + "." + field.getName() + ": " + text(field.getGenericType())
                         + (Modifier.isStatic(field.getModifiers()) ? " static" : ""));
             }
         }
         for (Method method : declaring.getDeclaredMethods()) {
             if (isForUsers(type, method) && !isImplied(method)) {
-                target.add("method " + name(type) + "." + method.getName() + signature(method) + ": "
+                elements.add("method " + name(type) + "." + method.getName() + signature(method) + ": "
                         + text(method.getGenericReturnType()) + thrown(method) + marks(type, method));
             }
         }

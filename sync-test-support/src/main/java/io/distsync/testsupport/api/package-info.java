@@ -1,4 +1,4 @@
-/** The record of the public API, which keeps later releases compatible with earlier ones. */
+/** The record of the public API, in which a review sees each change. */
 @NullMarked
 package io.distsync.testsupport.api;
 

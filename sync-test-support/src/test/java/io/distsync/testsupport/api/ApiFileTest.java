@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,43 +35,11 @@ class ApiFileTest {
     }
 
     @Test
-    void missingElementFails() {
-        assertFailure(TYPE, AREA)
-                .hasMessageContaining("Programs written against earlier releases")
-                .hasMessageEndingWith(":\n  " + NAME);
-    }
-
-    @Test
-    void newElementFailsUntilItIsRecorded() {
-        assertFailure(TYPE, AREA, NAME, "type a.Circle record")
+    void failureListsTheRemovedAndTheNewElements() {
+        assertThatThrownBy(() -> recorded.verify(api(TYPE, AREA, "type a.Circle record")))
+                .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("-Dsync.test.docs=write")
-                .hasMessageEndingWith(":\n  type a.Circle record");
-    }
-
-    @Test
-    void newAbstractMethodFailsOnAKnownTypeOnly() {
-        assertFailure(TYPE, AREA, NAME, "method a.Shape.girth(): double abstract")
-                .hasMessageContaining("default implementation")
-                .hasMessageEndingWith(":\n  method a.Shape.girth(): double abstract");
-        assertFailure(TYPE, AREA, NAME, "method a.ShapeListener.changed(): void abstract")
-                .hasMessageContaining("-Dsync.test.docs=write");
-    }
-
-    @Test
-    void methodMayStopBeingAbstractOrFinal() {
-        assertFailure(TYPE, "method a.Shape.area(): double", "method a.Shape.name(): String")
-                .hasMessageContaining("-Dsync.test.docs=write");
-    }
-
-    @Test
-    void methodMustNotBecomeFinal() {
-        assertFailure(TYPE, "method a.Shape.area(): double final", NAME)
-                .hasMessageContaining("Programs written against earlier releases")
-                .hasMessageEndingWith(":\n  " + AREA);
-    }
-
-    private AbstractThrowableAssert<?, ?> assertFailure(String... offered) {
-        return assertThatThrownBy(() -> recorded.verify(api(offered))).isInstanceOf(AssertionError.class);
+                .hasMessageEndingWith(":\n- " + NAME + "\n+ type a.Circle record");
     }
 
     private static PublicApi api(String... elements) {

@@ -69,10 +69,4 @@ public class PublicApiTest {
                         "type Square class",
                         "type Square is Shape");
     }
-
-    @Test
-    void inheritedMethodIsOfferedThoughItIsListedWithItsOwnType() {
-        assertThat(api.offers("method " + PREFIX + "Square.corners(): int")).isTrue();
-        assertThat(api.offers("method " + PREFIX + "Square.edges(): int")).isFalse();
-    }
 }
