@@ -1,22 +1,18 @@
-package com.example.released;
+package com.example.memory;
 
-import static com.example.released.Transcript.onOtherNode;
-import static com.example.released.Transcript.patientBackend;
-import static com.example.released.Transcript.print;
-import static com.example.released.Transcript.run;
+import static com.example.memory.Measurement.onOtherNode;
+import static com.example.memory.Measurement.run;
 import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.MapReplica;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
-import io.distsync.backend.redis.RedisSyncBackend;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.springframework.context.annotation.Bean;
 
 /** Holds a replica of 20,000 tiny entries, and of one entry of 20 kB that changes often. */
-@Program(releases = "0.3.0", retainedHeap = 24, redisMemory = 36)
+@Measured
 public class OneLargeEntry {
 
     private static final Topic<String> NOTES = Topic.of("notes", String.class);
@@ -33,12 +29,7 @@ public class OneLargeEntry {
 
     public static void main(String[] arguments) {
         onOtherNode(OneLargeEntry::fill);
-        run(OneLargeEntry.class, program -> onOtherNode(program::rewrite));
-    }
-
-    @Bean
-    static RedisSyncBackend syncBackend() {
-        return patientBackend();
+        run(OneLargeEntry.class, application -> onOtherNode(application::rewrite));
     }
 
     private static void fill(SyncService node) {
@@ -49,15 +40,12 @@ public class OneLargeEntry {
     }
 
     private void rewrite(SyncService other) {
-        print("result", replica.entries().size() + " entries");
         for (int change = 1; change <= CHANGES; change++) {
             Versioned<String> index = other.map(NOTES).put("index", "x".repeat(20_000));
             if (change % BURST == 0) {
                 eventually().until(() -> replica.get("index").equals(Optional.of(index)));
             }
         }
-        print(
-                "result",
-                replica.entries().size() + " entries " + replica.status().state());
+        eventually().until(() -> replica.size() == ENTRIES + 1);
     }
 }

@@ -1,22 +1,18 @@
-package com.example.released;
+package com.example.memory;
 
-import static com.example.released.Transcript.await;
-import static com.example.released.Transcript.onOtherNode;
-import static com.example.released.Transcript.patientBackend;
-import static com.example.released.Transcript.print;
-import static com.example.released.Transcript.run;
+import static com.example.memory.Measurement.onOtherNode;
+import static com.example.memory.Measurement.run;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.SyncListener;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.annotation.Bean;
 
 /** Listens to 200 entries of a map of 100 MB. */
-@Program(releases = "0.3.0", heap = 256, redisMemory = 140)
+@Measured
 public class SmallPrefix {
 
     record Document(String text) {}
@@ -30,12 +26,7 @@ public class SmallPrefix {
 
     public static void main(String[] arguments) {
         onOtherNode(SmallPrefix::fill);
-        run(SmallPrefix.class, program -> listen());
-    }
-
-    @Bean
-    static RedisSyncBackend syncBackend() {
-        return patientBackend();
+        run(SmallPrefix.class, SmallPrefix::listen);
     }
 
     private static void fill(SyncService node) {
@@ -49,16 +40,13 @@ public class SmallPrefix {
 
     @SyncListener(topic = "documents", prefix = "42/")
     void count(String key, @Nullable Document document) {
-        int call = calls.incrementAndGet();
-        if (call >= PER_FOLDER) {
-            print("listener", "call " + call + (document == null ? " removes " : " writes ") + key);
-        }
+        calls.incrementAndGet();
     }
 
-    private static void listen() {
-        await("call 200 writes 42/199", "listener");
+    private void listen() {
+        eventually().until(() -> calls.get() == PER_FOLDER);
         onOtherNode(other ->
                 other.map(DOCUMENTS).commit(commit -> commit.delete("41/0").delete("42/0")));
-        await("call 201 removes 42/0", "listener");
+        eventually().until(() -> calls.get() == PER_FOLDER + 1);
     }
 }
