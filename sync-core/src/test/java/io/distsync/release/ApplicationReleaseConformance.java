@@ -18,7 +18,6 @@ import io.distsync.release.EventCommands.Event;
 import io.distsync.release.EventCommands.Loaded;
 import io.distsync.release.ShardCommands.Owner;
 import io.distsync.testsupport.prerequisite.Needs;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,124 +28,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Continues {@link ReleaseConformance} for event stores, shards, configuration and caches, which 0.1.0 lacks. */
-abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplication> {
+/** Continues {@link ReleaseConformance} for event stores, shards, configuration and caches. */
+abstract class ApplicationReleaseConformance extends TwoNodes {
 
     /** Outlasts the tests. */
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     ApplicationReleaseConformance(Store.Kind mode) {
-        super(mode, KilledApplication::of);
-    }
-
-    @Override
-    List<Release> releases() {
-        return super.releases().stream()
-                .filter(each -> !each.name().equals("0.1.0"))
-                .toList();
-    }
-
-    /** Returns the release if it has no versions of projections. {@link WorkerReleaseConformance} covers the others. */
-    Stream<Release> releaseWithoutVersions() {
-        return Stream.of(release).filter(each -> !each.isAtLeast("0.2.0"));
+        super(mode);
     }
 
     /** Returns both orders of the live nodes, each with a resource name of its own. */
+    @Override
     Stream<Arguments> directions() {
         return Stream.of(Arguments.of(published, current, "upgrade"), Arguments.of(current, published, "rollback"));
-    }
-
-    // --- data of killed nodes ---------------------------------------------------------------------------------------
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void eventsAreReadCompletelyAndTheirStreamsContinue(KilledApplication killed, Node node) {
-        String store = killed.name("streams");
-        assertThat(node.allEvents(store))
-                .hasSizeGreaterThan(250)
-                .startsWith(killed.events().toArray(Event[]::new));
-
-        killed.events().stream().collect(groupingBy(Event::stream)).forEach((stream, events) -> {
-            assertThat(node.streamEvents(store, stream)).isEqualTo(events);
-            if (!stream.equals("account")) { // another case loads this aggregate
-                long version = events.get(events.size() - 1).number();
-                assertThat(node.appendEvents(store, stream, version - 1, 1)).isFalse();
-                assertThat(node.appendEvents(store, stream, version, 1)).isTrue();
-                assertThat(node.streamEvents(store, stream)).hasSize(events.size() + 1);
-            }
-        });
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void eventIdsAndCommandIdsAreRemembered(KilledApplication killed, Node node) {
-        String store = killed.name("streams");
-        Version repeated = node.appendOnce(store, "payments", "payment 1", 17);
-
-        assertThat(killed.events())
-                .filteredOn(event -> event.stream().equals("payments"))
-                .extracting(Event::position)
-                .containsExactly(repeated);
-        assertThat(node.handle(store, "account", "command 1", 10)).isTrue();
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void aggregateIsLoadedFromItsSnapshot(KilledApplication killed, Node node) {
-        Loaded expected = new Loaded(10L * COMMANDS, COMMANDS, 2);
-
-        assertThat(node.load(killed.name("streams"), "account")).isEqualTo(expected);
-        assertThat(node.load(killed.name("trimmed"), "account")).isEqualTo(expected);
-        assertThat(node.allEvents(killed.name("trimmed"))).hasSize(2).isEqualTo(killed.retained());
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void projectionContinuesFromItsCheckpoint(KilledApplication killed, Node node) {
-        String store = killed.name("projected");
-        assertThat(node.projected(store)).isEqualTo(Map.of("a", 3L, "b", 5L));
-
-        Version appended = node.appendOnce(store, "b", "appended", 2);
-        node.startProjection(store, LEASE);
-
-        eventually().until(() -> node.progress(store).checkpoint(), appended::equals);
-        assertThat(node.projected(store)).isEqualTo(Map.of("a", 3L, "b", 7L));
-        assertThat(node.projectedHere(store)).containsExactly(appended);
-        assertThat(node.progress(store))
-                .usingRecursiveComparison()
-                .comparingOnlyFields("generation", "parked")
-                .isEqualTo(killed.progress());
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void shardsMoveWhenTheOwnersLeaseExpires(KilledApplication killed, Node node) {
-        String held = killed.name("held");
-        node.joinGroup(held, LEASE);
-        node.joinGroup(killed.name("lost"), LEASE);
-
-        assertNewer(awaitShards(node, killed.name("lost"), SHARDS), killed.lostShards());
-        assertThat(node.runningShards(held)).isEmpty();
-        awaitOwners(node, held, owners(killed.release().name(), killed.heldShards()));
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void configurationKeepsItsHistory(KilledApplication killed, Node node) {
-        String application = killed.name("shop");
-        assertThat(node.revisions(application, "prod")).hasSize(2).isEqualTo(killed.revisions());
-
-        assertThat(node.rollBack(application, "prod", 2, 1)).isTrue();
-        assertThat(node.liveValues(application, "prod"))
-                .hasSize(3)
-                .isEqualTo(killed.revisions().get(1).values());
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    @Needs(SHARED_CACHE_LEVEL)
-    void cachedValuesAreHits(KilledApplication killed, Node node) {
-        assertThat(node.cached(killed.name("loaded"))).isNotEmpty().isEqualTo(killed.cached());
     }
 
     // --- events side by side ----------------------------------------------------------------------------------------
@@ -296,53 +191,6 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         awaitProjected(operator, store);
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("releaseWithoutVersions")
-    void higherVersionReplacesGenerationOfPublishedOwnerWhichRebuildsItAfterRollback(Release unversioned) {
-        String store = "versioned";
-        published.appendEvents(store, "a", 0, 2);
-        published.appendOnce(store, "a", "poison", EventCommands.POISON);
-        published.startProjection(store, LEASE);
-        awaitSum(store, 2);
-        String oldOwner = eventually().until(() -> published.projectionOwner(store), name -> name != null);
-
-        // The upgrade stops at the event that the old owner has parked. That owner continues, and keeps the upgrade in
-        // its record.
-        current.startSecondVersion(store, LEASE);
-        eventually().until(() -> current.progress(store).state(), "FAILED"::equals);
-        Version meanwhile = published.appendOnce(store, "a", "meanwhile", 1);
-        eventually().until(() -> current.progress(store).checkpoint(), meanwhile::equals);
-        assertThat(current.projected(store)).isEqualTo(Map.of("a", 3L));
-        assertThat(published.progress(store).generation()).isEqualTo(1);
-
-        current.skipInProjection(store);
-        awaitSum(store, 30);
-        Version afterSwitch = published.appendOnce(store, "a", "after-switch", 1);
-        eventually().until(() -> published.progress(store).checkpoint(), afterSwitch::equals);
-        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
-        assertThat(published.projectedHere(store)).doesNotContain(afterSwitch);
-
-        long upgraded = published.progress(store).generation();
-        published.rebuildProjection(store);
-        eventually().until(() -> published.progress(store).generation() > upgraded);
-        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
-
-        current.closeProjection(store);
-        published.appendOnce(store, "a", "after-rollback", 1);
-        eventually().until(() -> published.progress(store).state(), "FAILED"::equals);
-        assertThat(published.projectionOwner(store)).isEqualTo(oldOwner);
-        assertThat(published.projected(store)).isEqualTo(Map.of("a", 40L));
-        published.rebuildProjection(store);
-        awaitSum(store, 5);
-
-        current.startSecondVersion(store, LEASE);
-        awaitSum(store, 50);
-    }
-
-    private void awaitSum(String store, long sum) {
-        eventually().untilAsserted(() -> assertThat(published.projected(store)).isEqualTo(Map.of("a", sum)));
-    }
-
     private static void awaitProjected(Node node, String store) {
         Map<String, Long> sums =
                 node.allEvents(store).stream().collect(groupingBy(Event::stream, summingLong(Event::amount)));
@@ -381,23 +229,23 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         }
     }
 
-    private static Map<Integer, FencingToken> awaitShards(Node node, String group, int count) {
+    static Map<Integer, FencingToken> awaitShards(Node node, String group, int count) {
         return eventually().until(() -> node.runningShards(group), shards -> shards.size() == count);
     }
 
-    private static void awaitOwners(Node observer, String group, List<Owner> owners) {
+    static void awaitOwners(Node observer, String group, List<Owner> owners) {
         eventually()
                 .untilAsserted(
                         () -> assertThat(observer.shardOwners(group)).containsExactlyInAnyOrderElementsOf(owners));
     }
 
-    private static List<Owner> owners(String name, Map<Integer, FencingToken> tokens) {
+    static List<Owner> owners(String name, Map<Integer, FencingToken> tokens) {
         return tokens.entrySet().stream()
                 .map(token -> new Owner(token.getKey(), name, token.getValue()))
                 .toList();
     }
 
-    private static void assertNewer(Map<Integer, FencingToken> tokens, Map<Integer, FencingToken> earlier) {
+    static void assertNewer(Map<Integer, FencingToken> tokens, Map<Integer, FencingToken> earlier) {
         tokens.forEach((shard, token) -> assertThat(token).isGreaterThan(earlier.get(shard)));
     }
 

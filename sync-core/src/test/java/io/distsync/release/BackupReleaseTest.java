@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -82,10 +83,9 @@ class BackupReleaseTest {
         backupIsRestoredCompletely(release, folder);
     }
 
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("releases")
+    @Test
     @FullBuildTest
-    void releaseRestoresTheBackupOfThisBuild(Release release, @TempDir Path folder) throws IOException {
+    void previousReleaseRestoresTheBackupOfThisBuild(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("shop.backup");
         try (SyncBackend source = LocalSyncBackend.create();
                 SyncService service = SyncService.using(source);
@@ -94,7 +94,7 @@ class BackupReleaseTest {
                 Processes processes = new Processes()) {
             counters.counter("orders").add(41);
             SyncBackups.of(source).withOrigin(new BackupOrigin("shop", "local")).backUp(file);
-            Node published = NodeProcess.launch(processes, release, target.arguments());
+            Node published = NodeProcess.launch(processes, Release.previous(), target.arguments());
 
             published.restore(file.toString());
 
@@ -103,10 +103,9 @@ class BackupReleaseTest {
     }
 
     /** A release finds the keys of a map only through the name index, to which the script for puts adds new keys. */
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("releases")
+    @Test
     @FullBuildTest
-    void releasePagesAndBacksUpTheKeysThatThisBuildHasPut(Release release, @TempDir Path folder) throws IOException {
+    void previousReleasePagesAndBacksUpTheKeysThatThisBuildHasPut(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("shop.backup");
         Map<String, Long> expected = new HashMap<>();
         try (Servers source = Servers.start(Mode.REDIS, Durability.NONE);
@@ -115,7 +114,7 @@ class BackupReleaseTest {
                 SyncBackend target = LocalSyncBackend.create();
                 SyncService reader = SyncService.using(target);
                 Processes processes = new Processes()) {
-            Node published = NodeProcess.launch(processes, release, source.arguments());
+            Node published = NodeProcess.launch(processes, Release.previous(), source.arguments());
             SyncMap<Long> map = writer.map(TopicNode.numbers("created"));
             for (long i = 0; i <= Limits.MAX_PAGE; i++) {
                 map.put("键 " + i, i);

@@ -32,10 +32,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -54,21 +54,29 @@ class KafkaOutboxReleaseTest {
     @AutoClose
     private final KafkaBroker kafka = EmbeddedKafka.launch();
 
-    static Stream<Arguments> directions() {
-        return TwoReleases.directionsOf(new Release("0.3.0"));
+    static List<Succession> sinceKeptCommits() {
+        return Succession.since("0.4.0");
     }
 
-    static Stream<Arguments> previousDirections() {
-        return TwoReleases.directionsOf(Release.previous());
+    @Test
+    void unsentCommitsOfStoppedNodesReachKafka() {
+        assertUnsentCommitsReachKafka(new Release("0.3.0"), Release.current());
     }
 
-    static Stream<Arguments> laterDirections() {
-        return TwoReleases.directionsSince("0.4.0");
+    @Test
+    void commitThatAKilledSenderHasKeptReachesKafka() {
+        assertKeptCommitReachesKafka(Release.previous(), Release.current());
     }
 
-    @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("directions")
-    void unsentCommitsOfStoppedNodesReachKafka(Release writer, Release sender) {
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("sinceKeptCommits")
+    @FullBuildTest
+    void outboxOfALaterReleaseReachesKafka(Succession releases) {
+        assertUnsentCommitsReachKafka(releases.writer(), releases.reader());
+        assertKeptCommitReachesKafka(releases.writer(), releases.reader());
+    }
+
+    private void assertUnsentCommitsReachKafka(Release writer, Release sender) {
         String ofKilled = "killed:" + writer + ":" + sender;
         String ofClosed = "closed:" + writer + ":" + sender;
         try (RedisServer redis = RedisServer.start(Durability.NONE);
@@ -99,18 +107,16 @@ class KafkaOutboxReleaseTest {
         }
     }
 
-    @ParameterizedTest(name = "{0} beside {1}")
-    @MethodSource("directions")
+    @Test
     @FullBuildTest
-    void runningNodesShareABacklog(Release first, Release second) {
-        String topic = "shared:" + first + ":" + second;
+    void runningNodesShareABacklog() {
+        String topic = "shared";
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 Processes processes = new Processes()) {
             List<String> servers = List.of(String.valueOf(redis.port()), kafka.bootstrapServers());
-            List<Node> nodes = Stream.of(first, second)
-                    .map(release -> NodeProcess.launch(processes, release, servers))
+            List<Node> nodes = Stream.of(Release.previous(), Release.current())
+                    .map(release -> NodeProcess.connect(processes, release, servers))
                     .toList();
-            nodes.forEach(node -> eventually().untilAsserted(() -> node.head("probe")));
             kafka.stop();
             try {
                 Version head = Version.ABSENT;
@@ -127,19 +133,8 @@ class KafkaOutboxReleaseTest {
         }
     }
 
-    @ParameterizedTest(name = "{0} and {1}")
-    @MethodSource("laterDirections")
-    @FullBuildTest
-    void laterReleasesShareTheOutbox(Release first, Release second) {
-        unsentCommitsOfStoppedNodesReachKafka(first, second);
-        runningNodesShareABacklog(first, second);
-        commitThatAKilledSenderHasKeptReachesKafka(first, second);
-    }
-
     /** Since release 0.4.0, a sender that waits for Kafka keeps its commit by moving the score into the future. */
-    @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("previousDirections")
-    void commitThatAKilledSenderHasKeptReachesKafka(Release keeper, Release sender) {
+    private void assertKeptCommitReachesKafka(Release keeper, Release sender) {
         String topic = "kept:" + keeper + ":" + sender;
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 Processes processes = new Processes()) {

@@ -3,8 +3,8 @@ package io.distsync.release;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.backend.faults.Store;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the release compatibility suite in Kafka mode, for the first release. */
+/** Runs the release compatibility suite in Kafka mode. */
 class KafkaReleaseTest extends ReleaseConformance {
 
     /** The name of the thread that reads from Kafka. */
@@ -30,11 +30,6 @@ class KafkaReleaseTest extends ReleaseConformance {
 
     KafkaReleaseTest() {
         super(Mode.KAFKA);
-    }
-
-    @Override
-    List<Release> releases() {
-        return super.releases().subList(0, 1);
     }
 
     @ParameterizedTest
@@ -67,7 +62,7 @@ class KafkaReleaseTest extends ReleaseConformance {
         writer.incrementUnsent(topic);
         processes.pause(pid); // otherwise the writer would send the commit itself
         try {
-            assertThat(awaitRecords(topic, 1)).hasSize(1);
+            assertThat(awaitRecords(servers, topic, 1)).hasSize(1);
         } finally {
             processes.resume(pid);
         }
@@ -76,9 +71,9 @@ class KafkaReleaseTest extends ReleaseConformance {
     @Test
     void recordsHaveTheHeadersOfThePublishedRelease() {
         published.increment("headers", 1);
-        SentRecord older = awaitRecords("headers", 1).get(0);
+        SentRecord older = awaitRecords(servers, "headers", 1).get(0);
         current.increment("headers", 1);
-        List<SentRecord> both = awaitRecords("headers", 2);
+        List<SentRecord> both = awaitRecords(servers, "headers", 2);
         both.remove(older);
         SentRecord newer = both.get(0);
         assertThat(newer.partition()).isEqualTo(older.partition());
@@ -86,7 +81,7 @@ class KafkaReleaseTest extends ReleaseConformance {
         assertThat(newer.headers()).containsEntry("sync-format", older.headers().get("sync-format"));
     }
 
-    private record SentRecord(int partition, Map<String, String> headers) {
+    record SentRecord(int partition, Map<String, String> headers) {
 
         static SentRecord of(ConsumerRecord<String, byte[]> record) {
             Map<String, String> headers = new TreeMap<>();
@@ -97,7 +92,7 @@ class KafkaReleaseTest extends ReleaseConformance {
     }
 
     /** Reads Kafka from the beginning until it has found the given number of records of a topic. */
-    private List<SentRecord> awaitRecords(String topic, int count) {
+    static List<SentRecord> awaitRecords(Store servers, String topic, int count) {
         Map<String, Object> config =
                 Map.of("bootstrap.servers", servers.arguments().get(1));
         try (Consumer<String, byte[]> consumer =

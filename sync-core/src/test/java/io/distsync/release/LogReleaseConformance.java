@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Store;
 import io.distsync.release.Contents.LoggedChange;
@@ -17,11 +16,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a published release and this build share a log with groups of commits and with a surplus. */
@@ -43,11 +39,6 @@ abstract class LogReleaseConformance extends TwoNodes {
 
     LogReleaseConformance(Store.Kind mode) {
         super(mode);
-    }
-
-    @Override
-    List<Release> releases() {
-        return List.of(Release.previous());
     }
 
     /** Returns a number that rises whenever the node commits a group. */
@@ -75,11 +66,6 @@ abstract class LogReleaseConformance extends TwoNodes {
     void outdateSurplus(String topic) {
         ((Servers) servers).redis().call("HSET", prefix() + "kv:{" + topic + "}", "large", "1:1 ");
         ((Servers) servers).redis().call("ZADD", prefix() + SURPLUS_INDEX, "XX", "1", topic);
-    }
-
-    @AfterEach
-    void nodesCouldReadEverything() {
-        assertThat(List.of(published, current)).flatMap(Node::unreadable).isEmpty();
     }
 
     @ParameterizedTest
@@ -168,12 +154,8 @@ abstract class LogReleaseConformance extends TwoNodes {
         });
     }
 
-    Stream<Arguments> directionsWithAnIndex() {
-        return directions().filter(nodes -> release.isAtLeast("0.5.0"));
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("directionsWithAnIndex")
+    @ParameterizedTest
+    @MethodSource("directions")
     void otherNodeKeepsCountsAndSweepsASurplus(Node importer, Node other) {
         within(EXPIRY_RETENTION, () -> {
             String topic = UUID.randomUUID().toString();

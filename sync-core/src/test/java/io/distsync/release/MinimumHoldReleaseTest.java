@@ -21,10 +21,11 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verifies minimum holds across a restart of Redis, while a node of a published release runs its own scripts. */
+/** Verifies minimum holds across a restart of Redis, with the markers of published releases. */
 @ServerTest
 class MinimumHoldReleaseTest {
 
@@ -44,54 +45,60 @@ class MinimumHoldReleaseTest {
     }
 
     static List<Release> releases() {
-        return Release.before("0.3.0", Release.Library.CORE);
+        return Release.published(Release.Library.CORE);
     }
 
-    static List<Release> laterReleases() {
-        return Release.since("0.3.0", Release.Library.CORE);
-    }
-
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("releases")
-    @DisplayName("L20: after a restart, no release ends a minimum hold early, and old markers keep their grace")
-    void markersKeepTheirMeaning(Release release) {
-        published = processes.launch(MinimumHoldNode.class, release.classPath(), servers.arguments());
-        awaitConnections();
+    @Test
+    @DisplayName("L20: after a restart, neither release ends a minimum hold of the other early or late")
+    void markersKeepTheirMeaningBesideThePreviousRelease() {
+        launch(Release.previous());
         assertThat(markers.begin("new", PERIOD)).isTrue();
-        assertThat(beginOnPublished("old-1")).isEqualTo("true");
-        assertThat(beginOnPublished("old-2")).isEqualTo("true");
+        assertThat(beginOnPublished("old")).isEqualTo("true");
 
-        servers.redis().kill();
-        servers.redis().start();
-        awaitConnections();
-        skipToEnd("old-1");
-        skipToEnd("old-2");
+        restartRedis();
+        awaitPublished();
 
         assertThat(beginOnPublished("new")).isEqualTo("false");
-        assertThat(markers.begin("new", PERIOD)).isFalse();
-        if (release.isAtLeast("0.2.0")) { // Its markers have a fixed end.
-            assertThat(markers.begin("old-1", PERIOD)).isTrue();
-        } else {
-            // The first access starts the grace period of a topic, so each release starts one of them.
-            assertThat(beginOnPublished("old-1")).isEqualTo("false");
-            assertThat(markers.begin("old-1", PERIOD)).isFalse();
-            assertThat(markers.begin("old-2", PERIOD)).isFalse();
-            assertThat(beginOnPublished("old-2")).isEqualTo("false");
-        }
-
+        assertThat(markers.begin("old", PERIOD)).isFalse();
         skipToEnd("new");
         eventually().until(() -> beginOnPublished("new").equals("true"));
     }
 
     @ParameterizedTest(name = "release {0}")
-    @MethodSource("laterReleases")
+    @MethodSource("releases")
     @FullBuildTest
-    void markersOfLaterReleasesKeepTheirMeaning(Release release) {
-        markersKeepTheirMeaning(release);
+    void storedMarkerKeepsItsMeaning(Release release) {
+        launch(release);
+        assertThat(beginOnPublished("running")).isEqualTo("true");
+        assertThat(beginOnPublished("ended")).isEqualTo("true");
+        processes.kill(published);
+
+        restartRedis();
+        skipToEnd("ended");
+
+        assertThat(markers.begin("running", PERIOD)).isFalse();
+        assertThat(markers.begin("ended", PERIOD))
+                .as("markers have a fixed end since 0.2.0, and earlier ones receive the grace period")
+                .isEqualTo(release.isAtLeast("0.2.0"));
     }
 
-    private void awaitConnections() {
+    private void launch(Release release) {
+        published = processes.launch(MinimumHoldNode.class, release.classPath(), servers.arguments());
+        awaitPublished();
+        awaitThisBuild();
+    }
+
+    private void restartRedis() {
+        servers.redis().kill();
+        servers.redis().start();
+        awaitThisBuild();
+    }
+
+    private void awaitPublished() {
         eventually().until(() -> beginOnPublished(UUID.randomUUID().toString()).equals("true"));
+    }
+
+    private void awaitThisBuild() {
         eventually()
                 .ignoreExceptions()
                 .until(() -> markers.begin(UUID.randomUUID().toString(), Duration.ZERO));

@@ -1,7 +1,10 @@
 package io.distsync.release;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.SyncService;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.Release;
@@ -34,6 +37,17 @@ final class NodeProcess implements InvocationHandler {
         long pid = processes.launch(ReleasedNode.class, release.classPath(), arguments);
         return (Node) Proxy.newProxyInstance(
                 Node.class.getClassLoader(), new Class<?>[] {Node.class}, new NodeProcess(processes, release, pid));
+    }
+
+    /** Starts a process, checks its release, and waits until it has reached the store. */
+    static Node connect(Processes processes, Release release, List<String> servers) {
+        Node node = launch(processes, release, servers);
+        assertThat(node.libraries(SyncService.class.getName()))
+                .singleElement()
+                .asString()
+                .contains(release.location(Release.Library.CORE).toString());
+        eventually().untilAsserted(() -> node.head("probe"));
+        return node;
     }
 
     @Override

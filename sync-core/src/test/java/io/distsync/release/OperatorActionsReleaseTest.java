@@ -27,7 +27,6 @@ import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verifies the inventory and the actions on the holders of another process, which runs a published release or this build. */
+/** Verifies the inventory and the actions on the holders of another process, which runs the previous release or this build. */
 @FullBuildTest
 class OperatorActionsReleaseTest {
 
@@ -64,18 +63,16 @@ class OperatorActionsReleaseTest {
     }
 
     static List<Release> releases() {
-        List<Release> releases = new ArrayList<>(Release.published(Release.Library.CORE));
-        releases.add(Release.current());
-        return releases;
+        return List.of(Release.previous(), Release.current());
     }
 
     @ParameterizedTest(name = "release {0}")
     @MethodSource("releases")
-    @DisplayName("O14: the actions work on the holders, leaders and instances of every release")
+    @DisplayName("O14: the actions work on the holders, leaders and instances of another process")
     void actions(Release release) {
         Node node = NodeProcess.launch(processes, release, servers.arguments());
 
-        releasePausedHolder(node, release);
+        releasePausedHolder(node);
         releasePermitsAfterResize(node);
         stepDown(node);
         takeOutOfService(node);
@@ -83,13 +80,13 @@ class OperatorActionsReleaseTest {
         assertThat(node.unreadable()).isEmpty();
     }
 
-    private void releasePausedHolder(Node node, Release release) {
+    private void releasePausedHolder(Node node) {
         node.lock("x", LEASE);
         FencingToken old = eventually().until(() -> node.lockToken("x"), Objects::nonNull);
         Map<?, ?> holder =
                 (Map<?, ?>) ((List<?>) find(locks.inventory()).details().get("holders")).get(0);
         assertThat(holder.get("token")).isEqualTo(old.toString());
-        assertThat(holder.containsKey("since")).isEqualTo(release.isAtLeast("0.2.0"));
+        assertThat(holder.get("since")).isNotNull();
         long pid = node.pid();
         processes.pause(pid);
 

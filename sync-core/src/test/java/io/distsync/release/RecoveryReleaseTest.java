@@ -13,20 +13,19 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the formats that release 0.3.0 added for operators: the records of backups, losses and failures, and removed topics. */
 @ServerTest
 @FullBuildTest
-@ParameterizedClass(name = "from {0} to {1}")
-@MethodSource("directions")
+@ParameterizedClass(name = "{0}")
+@MethodSource("successions")
 class RecoveryReleaseTest {
 
     private final Servers servers = Servers.start(Mode.REDIS, Durability.NONE);
@@ -35,14 +34,14 @@ class RecoveryReleaseTest {
     private final Node writer;
     private final Node reader;
 
-    RecoveryReleaseTest(Release writerRelease, Release readerRelease) {
-        this.readerRelease = readerRelease;
-        writer = NodeProcess.launch(processes, writerRelease, servers.arguments());
-        reader = NodeProcess.launch(processes, readerRelease, servers.arguments());
+    RecoveryReleaseTest(Succession releases) {
+        readerRelease = releases.reader();
+        writer = NodeProcess.launch(processes, releases.writer(), servers.arguments());
+        reader = NodeProcess.launch(processes, releases.reader(), servers.arguments());
     }
 
-    static Stream<Arguments> directions() {
-        return TwoReleases.directionsSince("0.3.0");
+    static List<Succession> successions() {
+        return Succession.since("0.3.0");
     }
 
     @BeforeEach

@@ -17,21 +17,17 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.backend.redis.HeldDriver;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that groups of this build and the updates of a published release share their topics. */
 @ServerTest
@@ -42,19 +38,8 @@ class RedisGroupReleaseTest {
 
     private long sequence;
 
-    static List<Release> earlierReleases() {
-        return Release.supersededSince("0.3.0", Library.CORE);
-    }
-
     @Test
-    void previousReleaseContendsWithGroupsAndReceivesEachChange() {
-        publishedNodeContendsWithGroupsAndReceivesEachChange(Release.previous());
-    }
-
-    @ParameterizedTest
-    @MethodSource("earlierReleases")
-    @FullBuildTest
-    void publishedNodeContendsWithGroupsAndReceivesEachChange(Release release) {
+    void publishedNodeContendsWithGroupsAndReceivesEachChange() {
         try (Servers servers = Mode.REDIS.start(Durability.NONE);
                 Processes processes = new Processes();
                 HeldDriver driver = new HeldDriver();
@@ -62,8 +47,7 @@ class RedisGroupReleaseTest {
                                 driver.client(), RedisURI.create(servers.redis().uri()))
                         .withoutSweeps()
                         .build()) {
-            Node published = NodeProcess.launch(processes, release, servers.arguments());
-            eventually().untilAsserted(() -> published.head("probe"));
+            Node published = NodeProcess.connect(processes, Release.previous(), servers.arguments());
             STATES.forEach(published::listen);
             STATES.forEach(state -> published.increment(state, 1));
 

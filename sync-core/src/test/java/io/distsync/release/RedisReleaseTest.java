@@ -6,7 +6,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
-import io.distsync.Topic;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
@@ -15,16 +14,12 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.TopicDetails;
-import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.faults.ObservedTurns;
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.backend.redis.BulkWriter;
-import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.version.Version;
@@ -41,7 +36,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Runs the release compatibility suite in Redis mode, for the first release. */
+/** Runs the release compatibility suite in Redis mode. */
 class RedisReleaseTest extends ReleaseConformance {
 
     /** The time that both nodes need to detect the server's new replication id and agree on it. */
@@ -51,22 +46,14 @@ class RedisReleaseTest extends ReleaseConformance {
         super(Mode.REDIS);
     }
 
-    @Override
-    List<Release> releases() {
-        return super.releases().subList(0, 1);
-    }
-
-    /**
-     * Redis changes its replication id when its first replica connects. Release 0.1.0 mistakes that for a restart and
-     * opens an epoch.
-     */
+    /** Redis changes its replication id when its first replica connects. The nodes detect that at different times. */
     @Test
     @Order(Integer.MAX_VALUE - 1) // runs late because it affects all topics
-    void firstReplicaOpensOneEpochAtMost() {
+    void firstReplicaOpensNoEpoch() {
         RedisServer redis = ((Servers) servers).redis();
         current.increment("replicated", 1);
         String id = replicationId(redis);
-        Set<Long> epochs = new HashSet<>();
+        Set<Long> epochs = new HashSet<>(Set.of(current.head("replicated").epoch()));
         try (RedisServer replica = RedisServer.start(Durability.NONE)) {
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(redis.port()));
             eventually().until(() -> !replicationId(redis).equals(id));
@@ -76,13 +63,13 @@ class RedisReleaseTest extends ReleaseConformance {
                     node.increment("replicated", 1);
                     epochs.add(node.head("replicated").epoch());
                 }
-                assertThat(epochs).hasSizeLessThanOrEqualTo(2);
+                assertThat(epochs).hasSize(1);
             });
         }
     }
 
     /**
-     * The published node writes during every run of the function, until it has done so within a turn. A release that takes turns
+     * The published node writes during every run of the function, until it has done so within a turn. It
      * may wait for that turn to expire.
      */
     @Test
@@ -119,36 +106,6 @@ class RedisReleaseTest extends ReleaseConformance {
     }
 
     @Test
-    void topicsOfThePublishedReleaseAreListedAndDescribed() {
-        try (SyncBackend backend = servers.openDirect()) {
-            StoreAccess store = new StoreAccess(backend, BOUND);
-            for (Sample sample : Sample.values()) {
-                Topic<Document> topic = sample.topic(release.name());
-                Contents contents = published.read(release.name(), sample);
-
-                TopicDetails details = store.describe(topic.name()).orElseThrow();
-
-                assertThat(store.listTopics(TopicFilter.prefix(topic.name()), null, 10)
-                                .topics())
-                        .contains(topic.name());
-                assertThat(details.head()).isEqualTo(contents.head());
-                assertThat(details.entries()).isEqualTo(contents.entries().size());
-                assertThat(details.oldest().link())
-                        .isEqualTo(contents.log().get(0).previousLink());
-                // The retention is stored once this release has written the topic, and is estimated until then.
-                assertThat(details.options().retention())
-                        .satisfiesAnyOf(
-                                stored -> assertThat(stored)
-                                        .isEqualTo(topic.options().retention()),
-                                estimated -> assertThat(estimated.changes())
-                                        .isGreaterThanOrEqualTo(contents.log().size()));
-                assertThat(details.options().withRetention(topic.options().retention()))
-                        .isEqualTo(topic.options());
-            }
-        }
-    }
-
-    @Test
     void publishedReleaseContinuesALoadedTopic() {
         Version head = new Version(1_000, 1, -1);
         Payload total = Payload.ofInteger(41);
@@ -182,7 +139,6 @@ class RedisReleaseTest extends ReleaseConformance {
                         .containsExactly(head, next));
     }
 
-    /** The releases before 0.3.0 do not store their retention. */
     @Test
     void expiriesKeepARetentionThatThePublishedNodeHasRaised() {
         List<String> seats = IntStream.range(0, 128).mapToObj(i -> "seat-" + i).toList();

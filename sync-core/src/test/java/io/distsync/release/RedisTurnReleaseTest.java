@@ -1,18 +1,11 @@
 package io.distsync.release;
 
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
-import java.util.List;
 
-/** Runs the release compatibility suite of turns in Redis mode, for the first release that has them. */
+/** Runs the release compatibility suite of turns in Redis mode. */
 class RedisTurnReleaseTest extends TurnReleaseConformance {
 
     RedisTurnReleaseTest() {
         super(Mode.REDIS);
-    }
-
-    @Override
-    List<Release> releases() {
-        return super.releases().subList(0, 1);
     }
 }

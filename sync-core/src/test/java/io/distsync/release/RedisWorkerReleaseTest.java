@@ -1,20 +1,11 @@
 package io.distsync.release;
 
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
-import java.util.List;
 
-/** Runs the release compatibility suite of jobs and event handlers in Redis mode, for the releases before 0.3.0. */
+/** Runs the release compatibility suite of jobs and event handlers in Redis mode. */
 class RedisWorkerReleaseTest extends WorkerReleaseConformance {
 
     RedisWorkerReleaseTest() {
         super(Mode.REDIS);
-    }
-
-    @Override
-    List<Release> releases() {
-        return super.releases().stream()
-                .filter(each -> !each.isAtLeast("0.3.0"))
-                .toList();
     }
 }

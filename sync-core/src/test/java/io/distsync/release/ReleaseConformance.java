@@ -3,21 +3,16 @@ package io.distsync.release;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Store;
-import io.distsync.election.Leader;
 import io.distsync.lease.FencingToken;
 import io.distsync.registry.RegistrationStatus;
 import io.distsync.registry.ServiceInstance;
-import io.distsync.release.Contents.LoggedChange;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,21 +21,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Checks that each published release and this build read each other's data, and that their nodes work together. A
- * change that fails here breaks applications during an upgrade or a rollback.
- */
+/** Checks that nodes of the previous release and of this build work together, as they do during an upgrade or a rollback. */
 @TestMethodOrder(OrderAnnotation.class)
-abstract class ReleaseConformance extends TwoReleases<KilledNode> {
+abstract class ReleaseConformance extends TwoNodes {
 
     /** Outlasts the tests. */
     private static final Duration LEASE = Duration.ofMinutes(10);
@@ -48,127 +35,8 @@ abstract class ReleaseConformance extends TwoReleases<KilledNode> {
     private static final Pattern FIELD = Pattern.compile("\"\\w+\":");
 
     ReleaseConformance(Store.Kind mode) {
-        super(mode, KilledNode::of);
+        super(mode);
     }
-
-    @Test
-    void nodesRunTheirReleases() {
-        assertThat(published.libraries(SyncService.class.getName()))
-                .singleElement()
-                .asString()
-                .contains(release.location(Library.CORE).toString());
-        assertThat(current.libraries(SyncService.class.getName()))
-                .singleElement()
-                .asString()
-                .contains(Release.current().location(Library.CORE).toString());
-    }
-
-    // --- data of killed nodes --------------------------------------------------------------------------------------
-
-    Stream<Arguments> topicsOfKilledNodes() {
-        return killedNodes()
-                .map(Arguments::get)
-                .flatMap(nodes -> Stream.of(Sample.values()).map(sample -> Arguments.of(nodes[0], nodes[1], sample)));
-    }
-
-    @ParameterizedTest
-    @MethodSource("topicsOfKilledNodes")
-    void topicIsReadCompletelyAndItsLogContinues(KilledNode killed, Node node, Sample sample) {
-        Contents stored = killed.topics().get(sample);
-        String writer = killed.release().name();
-        assertThat(stored.entries()).isNotEmpty();
-        assertThat(stored.isTrimmed()).isEqualTo(sample.exceedsRetention());
-        assertThat(node.read(writer, sample)).isEqualTo(stored);
-
-        String topic = sample.topic(writer).name();
-        int position = stored.endOfCommitInTheMiddle();
-        node.follow(topic, stored.log().get(position).version());
-        node.append(writer, sample, "appended");
-
-        Contents continued = node.read(writer, sample);
-        LoggedChange appended = continued.log().get(continued.log().size() - 1);
-        assertThat(appended.key()).isEqualTo("appended");
-        assertThat(appended.version().epoch()).isEqualTo(stored.head().epoch());
-        assertThat(appended.version().revision()).isEqualTo(stored.head().revision() + 1);
-        List<LoggedChange> missed =
-                new ArrayList<>(stored.log().subList(position + 1, stored.log().size()));
-        missed.add(appended);
-        eventually()
-                .untilAsserted(() -> assertThat(node.deliveredChanges(topic)).isEqualTo(missed));
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void lockIsGrantedWhenTheHoldersLeaseExpires(KilledNode killed, Node node) {
-        String held = killed.name("held");
-        String lost = killed.name("lost");
-        node.lock(held, LEASE);
-        eventually().until(() -> node.stored("lock:" + held).size() == 2);
-        node.lock(lost, LEASE);
-        FencingToken token = eventually().until(() -> node.lockToken(lost), Objects::nonNull);
-        assertThat(token).isGreaterThan(killed.lostLock());
-        assertThat(node.lockToken(held)).isNull();
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void sharedLockIsSharedWithItsHolder(KilledNode killed, Node node) {
-        node.lockShared(killed.name("shared"), LEASE);
-        eventually().until(() -> node.lockToken(killed.name("shared")), Objects::nonNull);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void permitsAreFreedWhenTheHoldersLeaseExpires(KilledNode killed, Node node) {
-        assertThat(node.availablePermits(killed.name("held"))).isEqualTo(1);
-        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(7);
-
-        node.acquire(killed.name("lost"), 3, LEASE);
-        eventually().until(() -> node.hasPermits(killed.name("lost")));
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void counterContinuesFromItsSum(KilledNode killed, Node node) {
-        assertThat(node.add(killed.name("held"), 1)).isEqualTo(42);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void counterShareCountsUntilItsLeaseExpires(KilledNode killed, Node node) {
-        eventually().until(() -> node.leasedTotal("calls", killed.name("held")) == 5);
-        eventually().until(() -> node.leasedTotal("calls", killed.name("lost")) == 0);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void leaderIsReplacedWhenItsLeaseExpires(KilledNode killed, Node node) {
-        Leader leader = eventually().until(() -> node.leader(killed.name("held")), Objects::nonNull);
-        assertThat(leader).isEqualTo(killed.leader());
-
-        node.join(killed.name("lost"), 0, LEASE);
-        FencingToken term = eventually().until(() -> node.term(killed.name("lost")), Objects::nonNull);
-        assertThat(term).isGreaterThan(killed.lostTerm());
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void instanceIsListedUntilItsLeaseExpires(KilledNode killed, Node node) {
-        eventually().until(() -> node.instances(killed.name("orders")), List.of(killed.instance("held"))::equals);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    @Order(Integer.MAX_VALUE) // runs last, when the topics have been idle for long enough
-    void versionsGrowAfterIdleTopicWasDropped(KilledNode killed, Node node) {
-        for (String topic : killed.idleTopics()) {
-            eventually().until(() -> node.head(topic), Version::isAbsent);
-            node.increment(topic, 1);
-            assertThat(node.head(topic)).isGreaterThan(killed.idle());
-        }
-    }
-
-    // --- nodes side by side -----------------------------------------------------------------------------------------
 
     @Test
     void concurrentUpdatesReachBothNodesInOrder() {

@@ -4,8 +4,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Turns;
-import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Store;
 import java.util.List;
 import java.util.UUID;
@@ -23,11 +21,6 @@ abstract class TurnReleaseConformance extends TwoNodes {
 
     TurnReleaseConformance(Store.Kind mode) {
         super(mode);
-    }
-
-    @Override
-    List<Release> releases() {
-        return Release.since("0.3.0", Library.CORE);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.distsync.release;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.backend.faults.Processes;
@@ -10,27 +11,24 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test base that runs one node of a published release beside one of this build. Unlike {@link TwoReleases}, it kills none. */
+/** A test base that runs one node of the previous release beside one of this build. */
 @ServerTest
-@ParameterizedClass(name = "release {0}")
-@MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class TwoNodes {
 
     private final Store.Kind mode;
 
-    @Parameter
-    Release release;
+    final Release release = Release.previous();
 
     Store servers;
     Processes processes;
@@ -41,27 +39,20 @@ abstract class TwoNodes {
         this.mode = mode;
     }
 
-    abstract List<Release> releases();
-
-    /** Runs while the store has seen only the published node, which therefore creates the tables of a database. */
-    void beforeThisBuildConnects() {}
-
-    @BeforeParameterizedClassInvocation
+    @BeforeAll
     void start() {
         servers = mode.start(Durability.NONE);
         processes = new Processes();
-        published = connect(release);
-        beforeThisBuildConnects();
-        current = connect(Release.current());
+        published = NodeProcess.connect(processes, release, servers.arguments()); // creates the tables of a database
+        current = NodeProcess.connect(processes, Release.current(), servers.arguments());
     }
 
-    private Node connect(Release of) {
-        Node node = NodeProcess.launch(processes, of, servers.arguments());
-        eventually().untilAsserted(() -> node.head("probe"));
-        return node;
+    @AfterEach
+    void nodesCouldReadEverything() {
+        assertThat(List.of(published, current)).flatMap(Node::unreadable).isEmpty();
     }
 
-    @AfterParameterizedClassInvocation
+    @AfterAll
     void stop() {
         processes.close();
         servers.close();
@@ -69,6 +60,13 @@ abstract class TwoNodes {
 
     Stream<Arguments> directions() {
         return Stream.of(Arguments.of(published, current), Arguments.of(current, published));
+    }
+
+    /** Runs an action on both nodes concurrently. */
+    void onBothNodes(Consumer<Node> action) {
+        CompletableFuture<Void> first = CompletableFuture.runAsync(() -> action.accept(published));
+        action.accept(current);
+        first.join();
     }
 
     /** Runs a scenario that relies on a lifetime in the store. A run that outlasts it proves nothing, and is repeated. */

@@ -3,59 +3,20 @@ package io.distsync.release;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Store;
 import io.distsync.release.WorkerCommands.Task;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Continues {@link ApplicationReleaseConformance} for the formats that release 0.2.0 added. */
-abstract class WorkerReleaseConformance extends TwoReleases<KilledWorker> {
+/** Continues {@link ApplicationReleaseConformance} for jobs and the versions of projections. */
+abstract class WorkerReleaseConformance extends TwoNodes {
 
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     WorkerReleaseConformance(Store.Kind mode) {
-        super(mode, KilledWorker::of);
-    }
-
-    @Override
-    List<Release> releases() {
-        return super.releases().stream().filter(each -> each.isAtLeast("0.2.0")).toList();
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void jobsKeepTheirHistoryAndRepeatTheLostRun(KilledWorker killed, Node node) {
-        killed.assertJobsContinueOn(node);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void handlerContinuesFromItsCheckpoint(KilledWorker killed, Node node) {
-        killed.assertHandlerContinuesOn(node);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void projectionKeepsItsVersion(KilledWorker killed, Node node) {
-        killed.assertProjectionKeepsItsVersionOn(node);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void streamsStayFencedRedactedAndDeleted(KilledWorker killed, Node node) {
-        killed.assertEditedStreamsOn(node);
-    }
-
-    @ParameterizedTest
-    @MethodSource("killedNodes")
-    void auditTrailIsRead(KilledWorker killed, Node node) {
-        killed.assertAuditTrailOn(node);
+        super(mode);
     }
 
     @Test

@@ -5,11 +5,8 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.PostgresStore;
-import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.FullBuildTest;
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,11 +17,6 @@ class PostgresApplicationReleaseTest extends ApplicationReleaseConformance {
 
     PostgresApplicationReleaseTest() {
         super(PostgresStore.EMPTY);
-    }
-
-    @Override
-    List<Release> releases() {
-        return Release.published(Library.JDBC);
     }
 
     @ParameterizedTest

@@ -5,34 +5,22 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.PostgresStore;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the layouts since 3, on a database that a published release has created and filled. It includes the suite of the log. */
+/** Runs the release compatibility suite of the log in PostgreSQL mode, and checks the waits in the server. */
 class PostgresLayoutReleaseTest extends LogReleaseConformance {
 
     private static final int BATCH = 20;
     private static final String SLEEPS_FOR_TURN = "wait_event = 'PgSleep' AND query LIKE '%sync_await_turn%'";
 
-    private final Map<Sample, Contents> stored = new EnumMap<>(Sample.class);
-
     PostgresLayoutReleaseTest() {
         super(PostgresStore.EMPTY);
-    }
-
-    @Override
-    void beforeThisBuildConnects() {
-        assertThat(number("SELECT layout FROM sync_store")).isEqualTo(ReleasedScriptsTest.layoutOf(release));
-        for (Sample sample : Sample.values()) {
-            stored.put(sample, published.write(release.name(), sample));
-        }
     }
 
     /** The commits of a group share a transaction. */
@@ -52,16 +40,6 @@ class PostgresLayoutReleaseTest extends LogReleaseConformance {
             UPDATE sync_log SET logged_at = 1 WHERE topic = '%1$s';
             UPDATE sync_surplus SET kept_until = 1, due_at = 1 WHERE topic = '%1$s'
             """.formatted(topic));
-    }
-
-    @ParameterizedTest
-    @EnumSource(Sample.class)
-    void topicOfThePublishedReleaseOpensWhole(Sample sample) {
-        Contents contents = current.read(release.name(), sample);
-
-        assertThat(contents.entries()).isNotEmpty();
-        assertThat(requireNonNull(stored.get(sample)).isTrimmed()).isEqualTo(sample.exceedsRetention());
-        assertThat(contents).isEqualTo(stored.get(sample));
     }
 
     /** A node has one connection for waits and closes it after a failure. An idle connection shows its last statement. */

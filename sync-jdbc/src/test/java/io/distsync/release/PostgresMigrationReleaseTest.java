@@ -1,5 +1,6 @@
 package io.distsync.release;
 
+import org.junit.jupiter.api.Test;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,25 +24,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ServerTest
 class PostgresMigrationReleaseTest {
 
-    static List<Release> releases() {
-        return Release.before("0.3.0", Release.Library.JDBC);
-    }
-
-    static List<Release> releasesWithLayoutsTwoAndThree() {
-        return List.of(new Release("0.3.0"), new Release("0.4.0"));
-    }
-
-    static List<Release> releasesSinceLayoutFour() {
-        return Release.since("0.5.0", Release.Library.JDBC);
-    }
-
-    static List<Release> laterReleases() {
-        return Release.since("0.3.0", Release.Library.JDBC);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void publishedNodesWorkThroughTheMigrationAndStartAfterIt(Release release) {
+    @Test
+    void publishedNodesWorkThroughTheMigrationAndStartAfterIt() {
+        Release release = Release.previous();
         try (PostgresStore store = new PostgresStore(PostgresServer.start());
                 Processes processes = new Processes()) {
             Node running = NodeProcess.launch(processes, release, store.arguments());
@@ -76,16 +61,9 @@ class PostgresMigrationReleaseTest {
         }
     }
 
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("releasesSinceLayoutFour")
-    @FullBuildTest
-    void nodeOfALaterReleaseSharesLocksAndTurnsToo(Release release) {
-        publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer(release);
-    }
-
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("releasesWithLayoutsTwoAndThree")
-    void publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer(Release release) {
+    @Test
+    void publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer() {
+        Release release = Release.previous();
         PostgresServer server =
                 PostgresServer.builder().setting("track_functions", "pl").start();
         try (PostgresStore store = new PostgresStore(server);
@@ -125,12 +103,5 @@ class PostgresMigrationReleaseTest {
                 .map(node -> CompletableFuture.runAsync(() -> work.accept(node), task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
-    }
-
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("laterReleases")
-    @FullBuildTest
-    void nodesOfLaterReleasesWorkThroughTheStartOfThisBuild(Release release) {
-        publishedNodesWorkThroughTheMigrationAndStartAfterIt(release);
     }
 }

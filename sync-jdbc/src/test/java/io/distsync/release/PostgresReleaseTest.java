@@ -4,23 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.faults.PostgresStore;
-import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.version.Version;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the release compatibility suite on a database that the published release has created, for the first release. */
+/** Runs the release compatibility suite on a database that the published release has created. */
 class PostgresReleaseTest extends ReleaseConformance {
 
     PostgresReleaseTest() {
         super(PostgresStore.EMPTY);
-    }
-
-    @Override
-    List<Release> releases() {
-        return Release.published(Library.JDBC).subList(0, 1);
     }
 
     @Test

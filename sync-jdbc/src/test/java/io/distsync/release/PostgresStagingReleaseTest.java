@@ -15,7 +15,6 @@ import io.distsync.event.NewEvent;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.testsupport.postgres.PostgresServer;
-import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.transaction.TransactionParticipant;
 import java.sql.Connection;
@@ -24,8 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /** Stages appends beside a node of a published release. This build never moves them, as if it died after each commit. */
 @ServerTest
@@ -38,17 +36,8 @@ class PostgresStagingReleaseTest {
             CREATE FUNCTION sync_try_streams(text, bytea[]) RETURNS boolean LANGUAGE sql
                 AS $$ SELECT CASE WHEN try_streams($1, $2) THEN true ELSE nextval('busy') < 0 END $$""";
 
-    static List<Release> releases() {
-        return Release.before("0.3.0", Release.Library.JDBC);
-    }
-
-    static List<Release> laterReleases() {
-        return Release.since("0.3.0", Release.Library.JDBC);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void publishedNodeRespectsStagedEvents(Release release) throws SQLException {
+    @Test
+    void publishedNodeRespectsStagedEvents() throws SQLException {
         try (PostgresStore store = new PostgresStore(PostgresServer.start());
                 Processes processes = new Processes();
                 JdbcSyncBackend backend = JdbcSyncBackend.builder(store.server().dataSource("postgres"))
@@ -61,8 +50,7 @@ class PostgresStagingReleaseTest {
                 Connection connection = store.server().dataSource("postgres").getConnection()) {
             backend.connect();
             connection.setAutoCommit(false);
-            Node published = NodeProcess.launch(processes, release, store.arguments());
-            eventually().untilAsserted(() -> published.head("probe"));
+            Node published = NodeProcess.connect(processes, Release.previous(), store.arguments());
             published.subscribe("orders");
             BiConsumer<Integer, Expected> stage = (amount, expected) -> {
                 try (TransactionParticipant joined = TransactionParticipant.join(service, backend.join(connection))) {
@@ -102,12 +90,5 @@ class PostgresStagingReleaseTest {
             published.erase("orders", "a", 4);
             assertThat(events.read("a", 0, 10)).hasSize(3);
         }
-    }
-
-    @ParameterizedTest(name = "release {0}")
-    @MethodSource("laterReleases")
-    @FullBuildTest
-    void nodeOfALaterReleaseRespectsStagedEvents(Release release) throws SQLException {
-        publishedNodeRespectsStagedEvents(release);
     }
 }

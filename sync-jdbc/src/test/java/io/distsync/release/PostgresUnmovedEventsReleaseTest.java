@@ -16,10 +16,9 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that one release moves the events that a killed node of another has staged, in a database of that node. */
@@ -29,24 +28,20 @@ class PostgresUnmovedEventsReleaseTest {
     @AutoClose
     private final PostgresStore store = new PostgresStore(PostgresServer.start());
 
-    static Stream<Arguments> directions() {
-        return TwoReleases.directionsOf(Release.previous());
+    static List<Succession> successions() {
+        return Succession.since("0.4.0");
     }
 
-    static Stream<Arguments> earlierDirections() {
-        return Release.supersededSince("0.3.0", Library.JDBC).stream().flatMap(TwoReleases::directionsOf);
+    @Test
+    void stagedEventsOfLayoutTwoAreMoved() {
+        stagedEventsOfAKilledNodeAreMovedInOrderAndOnce(Succession.from("0.3.0"));
     }
 
-    @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("earlierDirections")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("successions")
     @FullBuildTest
-    void earlierReleasesMoveStagedEventsToo(Release writer, Release mover) {
-        stagedEventsOfAKilledNodeAreMovedInOrderAndOnce(writer, mover);
-    }
-
-    @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("directions")
-    void stagedEventsOfAKilledNodeAreMovedInOrderAndOnce(Release writer, Release mover) {
+    void stagedEventsOfAKilledNodeAreMovedInOrderAndOnce(Succession releases) {
+        Release writer = releases.writer();
         try (Processes processes = new Processes()) {
             long pid = processes.launch(StagingNode.class, writer.classPath(), store.arguments());
             assertThat(processes.await(pid, StagingNode.STAGED, BOUND).detail())
@@ -55,7 +50,7 @@ class PostgresUnmovedEventsReleaseTest {
             assertThat(countRows("sync_staged", "parts IS NOT NULL")).isEqualTo(APPENDS.size());
             assertThat(countRows("sync_entry", "true")).isZero();
 
-            Node node = NodeProcess.launch(processes, mover, store.arguments());
+            Node node = NodeProcess.launch(processes, releases.reader(), store.arguments());
 
             // Nothing reads the event store yet, so only a sweep can move the events.
             eventually().until(() -> countRows("sync_staged", "true") == 0);

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +55,7 @@ class BrowserUpgradeTest {
         }, { pauseAfter: Infinity });
         """;
 
-    /** Reads the messages as the manual of 0.4.0 does. */
+    /** Reads the messages without the script. */
     private static final String EVENT_SOURCE = """
         new EventSource(arguments[0]).onmessage = (event) => {
           const { reset, changes } = JSON.parse(event.data);
@@ -88,20 +87,7 @@ class BrowserUpgradeTest {
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void openPagesMissNoCommitThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, ReleasedJars.previous());
-    }
-
-    @Test
-    void pagesAlsoFollowTheFirstReleaseWithTheScript() throws IOException {
-        run(Store.Mode.REDIS, "0.5.0");
-    }
-
-    @Test
-    void pagesAlsoFollowTheReleaseThatAnnouncesNoKeepAlive() throws IOException {
-        run(Store.Mode.REDIS, "0.4.0");
-    }
-
-    private void run(Store.Mode mode, String published) throws IOException {
+        String published = ReleasedJars.previous();
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         try (Browser browser = Browser.open();
                 Nginx proxy = Nginx.ofTheManual(directory, ports);

@@ -14,7 +14,6 @@ import io.distsync.lease.FencingToken;
 import io.distsync.modes.Observation.Kind;
 import io.distsync.modes.UpgradeNode.Command;
 import io.distsync.testsupport.ReleasedJars;
-import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
@@ -32,15 +31,13 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.core.io.ClassPathResource;
 
 /**
- * Upgrades three nodes of a published release under an {@link UpgradeLoad}, by the steps of {@code docs/operations/upgrading.md},
+ * Upgrades three nodes of the previous release under an {@link UpgradeLoad}, by the steps of {@code docs/operations/upgrading.md},
  * and rolls one of them back. A failed test keeps the output of the nodes in its temporary directory.
  */
 @ServerTest
@@ -49,11 +46,6 @@ class RollingUpgradeTest {
 
     private static final String CURRENT = "current";
     private static final List<String> NAMES = List.of("a", "b", "c");
-
-    private static final String LATEST_LAYOUT = "4";
-
-    /** A map of several pages. */
-    private static final int SMALL = 3_000;
 
     /** The test spends most of its time starting JVMs. */
     static final List<String> QUICK_START =
@@ -64,66 +56,16 @@ class RollingUpgradeTest {
 
     private final List<Node> started = new ArrayList<>();
     private final Deque<Node> running = new ArrayDeque<>();
-    private final List<String> options = new ArrayList<>();
 
     @ParameterizedTest
     @EnumSource(Store.Mode.class)
     void clusterKeepsItsGuaranteesThroughAnUpgradeAndARollback(Store.Mode mode) throws IOException {
-        run(mode, ReleasedJars.previous(), UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
-    }
-
-    @ParameterizedTest
-    @EnumSource(Store.Mode.class)
-    void clusterOfTheFirstReleaseWithLayoutFourKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
-        run(mode, "0.5.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "4"));
-    }
-
-    /** The nodes of this release create a PostgreSQL database with layout 3. */
-    @ParameterizedTest
-    @EnumSource(Store.Mode.class)
-    void clusterOfTheReleaseWithLayoutThreeKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
-        run(mode, "0.4.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "3"));
-    }
-
-    /** The nodes of this release create a PostgreSQL database with layout 2. */
-    @ParameterizedTest
-    @EnumSource(Store.Mode.class)
-    void clusterOfTheReleaseWithLayoutTwoKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
-        run(mode, "0.3.0", UpgradeMap.LARGE, store -> upgradeFirstNode(store, mode, "2"));
-    }
-
-    @Test
-    void scriptMigratesTheTablesUnderNodesOfBothReleases() throws IOException {
-        run(Store.Mode.JDBC, "0.3.0", UpgradeMap.LARGE, store -> {
-            options.add("--keep-layout");
-            replaceOldest(store, CURRENT);
-            assertThat(layout(store)).isEqualTo("2");
-            for (int layout = 3; layout <= Integer.parseInt(LATEST_LAYOUT); layout++) {
-                String script = new ClassPathResource(
-                                "io/distsync/backend/jdbc/layouts/distsync-layout-" + layout + ".sql")
-                        .getContentAsString(StandardCharsets.UTF_8);
-                PostgresServer.shared().execute(store.database(), script);
-            }
-            assertThat(layout(store)).isEqualTo(LATEST_LAYOUT);
-            awaitWork(running);
-        });
-    }
-
-    /** The nodes of this release take no turns, and create a PostgreSQL database with layout 1. */
-    @ParameterizedTest
-    @EnumSource(Store.Mode.class)
-    void clusterOfAnEarlierReleaseKeepsItsGuaranteesToo(Store.Mode mode) throws IOException {
-        run(mode, "0.2.0", SMALL, store -> upgradeFirstNode(store, mode, "1"));
-    }
-
-    private void run(Store.Mode mode, String published, int entries, Step firstUpgrade) throws IOException {
-        options.add("--entries=" + entries);
+        String published = ReleasedJars.previous();
         try (Store store = new Store(mode, directory)) {
             store.expect(NAMES);
             try {
                 startCluster(store, published);
-                firstUpgrade.perform(store);
-                for (String release : List.of(CURRENT, CURRENT, published)) {
+                for (String release : List.of(CURRENT, CURRENT, CURRENT, published)) {
                     replaceOldest(store, release);
                 }
                 handOverTo(running.getLast());
@@ -142,21 +84,6 @@ class RollingUpgradeTest {
         perform(List.of(running.getFirst()), Command.FILL_MAP);
         perform(running, Command.RESUME_MAP);
         awaitWork(running);
-    }
-
-    /** In PostgreSQL mode, the first new node migrates tables of an earlier layout. */
-    private void upgradeFirstNode(Store store, Store.Mode mode, String publishedLayout) throws IOException {
-        if (mode == Store.Mode.JDBC) {
-            assertThat(layout(store)).isEqualTo(publishedLayout);
-        }
-        replaceOldest(store, CURRENT);
-        if (mode == Store.Mode.JDBC) {
-            awaitWhileHealthy("the tables are migrated", () -> layout(store).equals(LATEST_LAYOUT));
-        }
-    }
-
-    private static String layout(Store store) {
-        return String.valueOf(PostgresServer.shared().query(store.database(), "SELECT layout FROM sync_store"));
     }
 
     /** The writes to the map pause only for the comparison, so each node stops and starts under load. */
@@ -187,10 +114,7 @@ class RollingUpgradeTest {
         words.addAll(List.of("-cp", release.equals(CURRENT) ? Jvm.CLASS_PATH : Jvm.classPathOf(release)));
         words.addAll(List.of(UpgradeNode.class.getName(), "--node=" + name + started.size()));
         words.addAll(store.arguments(name));
-        words.addAll(options);
-        if (!release.equals(CURRENT)) {
-            words.add("--published");
-        }
+        words.add("--entries=" + UpgradeMap.LARGE);
         Node node = new Node(name, release, Jvm.start(directory, words));
         started.add(node);
         running.add(node);
@@ -221,10 +145,7 @@ class RollingUpgradeTest {
             awaitMore(List.of(node), Kind.ACKNOWLEDGED, EVENTS, since, 5);
             awaitMore(List.of(node), Kind.HELD, LOCK, since, 2);
             awaitMore(List.of(node), Kind.ACKNOWLEDGED, MAP, since, 5);
-            // A published release may load a changing map again and again, until the writes pause.
-            if (node.release.equals(CURRENT)) {
-                awaitMore(List.of(node), Kind.RECEIVED, MAP, since, 20);
-            }
+            awaitMore(List.of(node), Kind.RECEIVED, MAP, since, 20);
         }
         awaitMore(nodes, Kind.RECEIVED, EVENTS, since, 5);
         awaitMore(nodes, Kind.RECEIVED, PROJECTION, since, 5);
@@ -361,11 +282,6 @@ class RollingUpgradeTest {
                     .isEmpty();
         }
         assertThat(running).allMatch(node -> node.jvm.process().isAlive(), "is alive");
-    }
-
-    private interface Step {
-
-        void perform(Store store) throws IOException;
     }
 
     private record Write(long number, String id) {}

@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Adds a streamed map to a {@link ShopApplication}, with the API of 0.4.0. */
+/** Adds a streamed map to a {@link ShopApplication}. */
 @RestController
 class ShelfController {
 

@@ -45,7 +45,7 @@ final class UpgradeLoad {
     static final String JOB = "job";
 
     /** Long enough that a slow listener of the state has no reason to be reset. */
-    static final int BACKLOG = 20_000;
+    private static final int BACKLOG = 20_000;
 
     static final Topic<Tally> TALLY = Topic.of("tally", Tally.class)
             .withInitial(() -> new Tally(0, "none"))
@@ -90,12 +90,11 @@ final class UpgradeLoad {
         events = EventStore.open(service, "shop", EventTypes.of(Ordered.class).with("ordered", Ordered.class));
     }
 
-    @SuppressWarnings("deprecation") // Release 0.2.0 has only handler().
     void start() {
         service.sync(TALLY)
                 .onChange(state -> Kind.RECEIVED.report(
                         STATE, state.value().count(), state.value().id()));
-        events.handler(
+        events.blockingHandler(
                         "mails",
                         EventHandlerOptions.fromBeginning(),
                         (event, token) -> Kind.RECEIVED.report(

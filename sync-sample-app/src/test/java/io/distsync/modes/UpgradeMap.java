@@ -6,7 +6,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import io.distsync.CommitBuilder;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
-import io.distsync.MapListener;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map that every {@link UpgradeNode} writes and listens to. It may use only the API of release 0.2.0.
+ * The map that every {@link UpgradeNode} writes and listens to. It may use only the API of the previous release.
  *
  * <p>A write adds its id to {@value #ENTRIES_PER_WRITE} entries, and moves one of them to a new key. The size therefore stays
  * the same, and no later write hides the loss of an earlier one.
@@ -82,24 +81,8 @@ final class UpgradeMap {
     }
 
     /** Builds the copy from changes alone. */
-    void followWithLambda() {
+    void follow() {
         map.follow(Scope.entries(), Version.ABSENT, this::apply);
-    }
-
-    /** Builds the copy in the way that all releases support. */
-    void followWithSnapshots() {
-        map.follow(Scope.entries(), Version.ABSENT, new MapListener<>() {
-            @Override
-            public void onSnapshot(List<MapEntry<Item>> entries, Version head) {
-                copy.clear();
-                entries.forEach(entry -> copy.put(entry.key(), Digest.of(entry.versioned())));
-            }
-
-            @Override
-            public void onChanges(List<MapChange<Item>> changes) {
-                apply(changes);
-            }
-        });
     }
 
     private void apply(List<MapChange<Item>> changes) {

@@ -61,8 +61,8 @@ public final class UpgradeNode {
     }
 
     /**
-     * Arguments: those of a {@link Store}, {@code --node} with a name that no other process has had, {@code --entries} with the
-     * size of the map, and the flags {@code --published} and {@code --keep-layout}.
+     * Arguments: those of a {@link Store}, {@code --node} with a name that no other process has had, and {@code --entries} with the
+     * size of the map.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
@@ -76,7 +76,8 @@ public final class UpgradeNode {
 
     private void run() throws IOException, InterruptedException {
         try (SyncBackend backend = openBackend();
-                SyncService service = openService(backend)) {
+                SyncService service =
+                        SyncService.builder(backend).timeout(CALL_TIMEOUT).build()) {
             DistributedSync<?> view = service.sync(UpgradeLoad.TALLY);
             eventually()
                     .atMost(Jvm.PATIENCE)
@@ -91,21 +92,17 @@ public final class UpgradeNode {
                         type.getProtectionDomain().getCodeSource().getLocation());
             }
             UpgradeMap map = new UpgradeMap(option("node"), service, Integer.parseInt(option("entries")));
-            if (isPublished()) {
-                map.followWithSnapshots();
-            } else {
-                map.followWithLambda();
-            }
+            map.follow();
             UpgradeLoad load = new UpgradeLoad(option("node"), service, map);
             load.start();
             runCommands(load, map);
-            if (backend instanceof RaftSyncBackend raft && !isPublished()) {
+            if (backend instanceof RaftSyncBackend raft) {
                 takeSnapshot(raft);
             }
         }
     }
 
-    /** Makes a rollback start from a snapshot of this build. A large state seldom reaches the threshold. */
+    /** Makes the next release start from a snapshot of this one. A large state seldom reaches the threshold. */
     private void takeSnapshot(RaftSyncBackend raft) {
         eventually()
                 .dontCatchUncaughtExceptions()
@@ -132,16 +129,6 @@ public final class UpgradeNode {
         }
     }
 
-    /** A published release resets a listener that overflows its buffer, whereas this build continues from the log. */
-    private SyncService openService(SyncBackend backend) {
-        var builder = SyncService.builder(backend).timeout(CALL_TIMEOUT);
-        return (isPublished() ? builder.listenerBuffer(UpgradeLoad.BACKLOG) : builder).build();
-    }
-
-    private boolean isPublished() {
-        return options.containsProperty("published");
-    }
-
     private SyncBackend openBackend() {
         return switch (Store.Mode.valueOf(option("sync.mode"))) {
             case REDIS -> redis().build();
@@ -151,7 +138,6 @@ public final class UpgradeNode {
                         .build();
             case JDBC ->
                 JdbcSyncBackend.builder(new DriverManagerDataSource(option("spring.datasource.url")))
-                        .createSchema(!options.containsProperty("keep-layout"))
                         .build();
             case RAFT ->
                 RaftSyncBackend.builder(Path.of(option("sync.raft.directory")))

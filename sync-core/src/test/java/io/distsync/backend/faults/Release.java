@@ -51,24 +51,10 @@ public record Release(String name) {
                 .toList();
     }
 
-    /** Returns the published releases that contain a module and precede the given one, oldest first. */
-    public static List<Release> before(String published, Library library) {
-        return published(library).stream()
-                .filter(release -> !release.isAtLeast(published))
-                .toList();
-    }
-
     /** Returns the published releases that contain a module, beginning with the given one. */
     public static List<Release> since(String published, Library library) {
         return published(library).stream()
                 .filter(release -> release.isAtLeast(published))
-                .toList();
-    }
-
-    /** Returns the releases of {@link #since}, without the {@linkplain #previous() newest one}. */
-    public static List<Release> supersededSince(String published, Library library) {
-        return since(published, library).stream()
-                .filter(release -> !release.equals(previous()))
                 .toList();
     }
 

@@ -42,37 +42,12 @@ class OperationsTest {
             redis(SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
             redis(SERVER, (redis, manual) -> RedisProcedures.removeStuckLock(redis), "Removing a stuck lock"),
             redis(SERVER, RedisProcedures::deleteTopic, "Deleting a damaged topic"),
-            rollingUpdateFrom(new Release("0.1.0")),
-            rollingUpdateFrom(new Release("7b9415ca")),
-            rollingUpdateFrom(new Release("0.2.0")),
-            rollingUpdateFrom(new Release("0.3.0")),
-            rollingUpdateFrom(new Release("0.4.0")),
-            rollingUpdateFrom(new Release("0.5.0")),
-            rollingUpdateFrom(Release.previous()),
+            redis(SERVER, (redis, manual) -> RedisProcedures.rollingUpdate(redis), "Rolling update"),
             redis(
                     SERVER,
                     (redis, manual) -> RedisProcedures.upgradeWithJacksonSettings(redis),
                     "Upgrading with Jackson settings"),
-            raft(
-                    "upgrade",
-                    cluster -> RaftProcedures.upgrade(cluster, Release.previous()),
-                    "Restarting or upgrading the members"),
-            raft(
-                    "upgrade from 0.5.0",
-                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.5.0")),
-                    "Restarting or upgrading the members"),
-            raft(
-                    "upgrade from 0.4.0",
-                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.4.0")),
-                    "Restarting or upgrading the members"),
-            raft(
-                    "upgrade from 0.3.0",
-                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.3.0")),
-                    "Restarting or upgrading the members"),
-            raft(
-                    "upgrade from 0.2.0",
-                    cluster -> RaftProcedures.upgrade(cluster, new Release("0.2.0")),
-                    "Restarting or upgrading the members"),
+            raft("upgrade", RaftProcedures::upgrade, "Restarting or upgrading the members"),
             raft("restart", RaftProcedures::restart, "Restarting or upgrading the members"),
             raft("three voters", RaftProcedures::recoverFromLostMajority, "Recovering from a lost majority"),
             raft("three voters", RaftProcedures::rotateCertificates, "Rotating certificates"),
@@ -97,14 +72,6 @@ class OperationsTest {
                 "Redis, " + topology,
                 directory -> new RedisDeployment(directory, topology),
                 steps);
-    }
-
-    private static OperationsRow<RedisDeployment> rollingUpdateFrom(Release release) {
-        return new OperationsRow<>(
-                List.of("Rolling update"),
-                "Redis, from " + release,
-                directory -> new RedisDeployment(directory, SERVER),
-                (redis, manual) -> RedisProcedures.rollingUpdate(redis, release));
     }
 
     private static OperationsRow<RaftDeployment> raft(String variant, RaftSteps steps, String... procedures) {

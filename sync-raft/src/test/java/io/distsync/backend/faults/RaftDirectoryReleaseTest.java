@@ -39,7 +39,7 @@ class RaftDirectoryReleaseTest {
     Path directory;
 
     List<Release> releases() {
-        return Release.before("0.3.0", Library.RAFT);
+        return Release.published(Library.RAFT).subList(0, 2);
     }
 
     @Test

@@ -35,8 +35,8 @@ final class RaftProcedures {
         restartLeaderFirst(cluster);
     }
 
-    static void upgrade(RaftDeployment cluster, Release from) {
-        cluster.install(from);
+    static void upgrade(RaftDeployment cluster) {
+        cluster.install(Release.previous());
         cluster.form();
         compact(cluster);
         cluster.install(Release.current());

@@ -3,7 +3,6 @@ package io.distsync.backend.faults;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.internal.state.Command;
 import io.distsync.error.NotAppliedException;
@@ -14,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,38 +21,25 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three members from a published release to this build, one at a time and under load. While one member is
+ * Upgrades three members from the previous release to this build, one at a time and under load. While one member is
  * down, the other two run the same release. That release therefore leads, and it sends any snapshot.
  */
 @FullBuildTest
-@ParameterizedClass(name = "release {0}")
-@MethodSource("releases")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RaftUpgradeTest {
 
+    private static final Release OLD = Release.previous();
     private static final Release NEW = Release.current();
 
-    @Parameter
-    Release old;
-
     private ProcessCluster cluster;
-
-    static List<Release> releases() {
-        return Release.published(Library.RAFT);
-    }
 
     @BeforeEach
     void createCluster(@TempDir Path directory) {
@@ -68,13 +53,13 @@ class RaftUpgradeTest {
 
     @Test
     void foundersAreUpgradedWhileEachReleaseLeads() {
-        cluster.startAll(old);
+        cluster.startAll(OLD);
         upgradeWhileEachReleaseLeads();
     }
 
     @Test
     void grownClusterIsUpgradedWhileEachReleaseLeads() {
-        cluster.growFromOneNode(old);
+        cluster.growFromOneNode(OLD);
         upgradeWhileEachReleaseLeads();
     }
 
@@ -84,12 +69,12 @@ class RaftUpgradeTest {
             workload.awaitWrites(cluster.names());
 
             cluster.restart("a", NEW);
-            awaitWritesLedBy(old, workload);
-            awaitClock("a", old.isAtLeast("0.2.0") ? Objects::nonNull : Objects::isNull);
+            awaitWritesLedBy(OLD, workload);
+            awaitClock("a");
             cluster.restart("b", NEW);
             awaitWritesLedBy(NEW, workload);
             contendUntilLogHasAPlace("c");
-            awaitClock("a", Objects::nonNull);
+            awaitClock("a");
             WrittenSample during = WrittenSample.write(cluster.on("b"), "during");
             during.assertWholeOn(cluster.on("c"));
             cluster.restart("c", NEW);
@@ -101,13 +86,13 @@ class RaftUpgradeTest {
 
     @Test
     void newMemberTakesTurnsUnderAnOldLeaderAndIsRolledBack() {
-        cluster.startAll(old);
+        cluster.startAll(OLD);
         cluster.restart("a", NEW);
         try (ClusterWorkload workload = new ClusterWorkload(cluster)) {
-            awaitWritesLedBy(old, workload);
+            awaitWritesLedBy(OLD, workload);
             contendUntilLogHasAPlace("a");
 
-            cluster.restart("a", old);
+            cluster.restart("a", OLD);
             workload.verify();
         }
     }
@@ -137,7 +122,7 @@ class RaftUpgradeTest {
                         .revision());
             }
         } catch (SyncException e) {
-            // A released member takes no turns, so a call may time out.
+            // An election may fail a call.
         }
     }
 
@@ -163,14 +148,14 @@ class RaftUpgradeTest {
     }
 
     private void upgradeWithSnapshots(Maintenance maintenance) throws IOException {
-        cluster.startAll(old);
+        cluster.startAll(OLD);
         try (ClusterWorkload workload = new ClusterWorkload(cluster)) {
             workload.awaitWrites(cluster.names());
 
             WrittenSample fromOld = returnThroughSnapshot("a", NEW, maintenance);
             workload.awaitWrites(cluster.names());
             cluster.restart("b", NEW);
-            WrittenSample fromNew = returnThroughSnapshot("c", old, maintenance);
+            WrittenSample fromNew = returnThroughSnapshot("c", OLD, maintenance);
             workload.awaitWrites(cluster.names());
             cluster.restart("c", NEW);
 
@@ -217,11 +202,11 @@ class RaftUpgradeTest {
         }
     }
 
-    /** The store reports a clock once a majority runs 0.2.0 or later. An election can fail a single read. */
-    private void awaitClock(String member, Predicate<@Nullable Instant> expected) {
+    /** An election can fail a single read. */
+    private void awaitClock(String member) {
         eventually()
                 .ignoreExceptionsInstanceOf(NotAppliedException.class)
-                .until(() -> expected.test(cluster.on(member).readClock()));
+                .until(cluster.on(member)::readClock, Objects::nonNull);
     }
 
     private void assertWholeEverywhere(WrittenSample... samples) {

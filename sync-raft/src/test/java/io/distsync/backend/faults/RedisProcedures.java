@@ -48,8 +48,8 @@ final class RedisProcedures {
 
     // --- nodes -------------------------------------------------------------------------------------------------------
 
-    static void rollingUpdate(RedisDeployment redis, Release release) {
-        redis.install(release);
+    static void rollingUpdate(RedisDeployment redis) {
+        redis.install(Release.previous());
         redis.start(NODES);
         redis.install(Release.current());
         redis.restartOneByOne();

@@ -112,10 +112,6 @@ class FollowScriptTest {
     private FaultProxy relay;
     private String tab;
 
-    String scriptLocation() {
-        return "classpath:/META-INF/resources/";
-    }
-
     @BeforeAll
     void start() throws IOException {
         browser = Browser.open();
@@ -125,7 +121,6 @@ class FollowScriptTest {
                 "--spring.main.banner-mode=off",
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
-                "--spring.web.resources.static-locations=" + scriptLocation(),
                 "--sync.streams.keep-alive=500ms");
         notes = node.getBean(SyncService.class).map(TOPIC);
     }
@@ -245,11 +240,7 @@ class FollowScriptTest {
         browser.script("followState('private', record)");
 
         browser.awaitTrue("last.error instanceof Error");
-        assertThat(browser.script("return last.status")).isEqualTo(statusAfterDenialAsJson());
-    }
-
-    String statusAfterDenialAsJson() {
-        return "DENIED";
+        assertThat(browser.script("return last.status")).isEqualTo("DENIED");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.LoggedEvents;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
+import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.net.URL;
@@ -95,7 +96,7 @@ class DefaultMapperTest {
 
     @Test
     @FullBuildTest
-    void kotlinWorkerSharesValuesWithAWebApplicationAndAWorkerOfRelease060() throws Exception {
+    void kotlinWorkerReadsTheValuesOfRelease060AndSharesItsOwn() throws Exception {
         CompiledProgram program = CompiledProgram.compileKotlin("Workers", directory);
         String values = directory.toString();
 
@@ -114,7 +115,8 @@ class DefaultMapperTest {
                         "new reads web Gate(name=a, isOpen=true)")
                 .noneMatch(line -> line.contains("WARN"));
         for (String reader : new String[] {
-            program.runOn("0.6.0", "WorkersKt", "worker", values, "old"), program.run("WorkersKt", "web", values, "web")
+            program.runOn(ReleasedJars.previous(), "WorkersKt", "worker", values, "previous"),
+            program.run("WorkersKt", "web", values, "web")
         }) {
             assertThat(reader)
                     .contains(

@@ -31,14 +31,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,13 +48,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Checks the formats that a browser takes from one node to another during an upgrade: the text of a version, and the messages and
- * event ids of streams. It reaches a node of a published release and one of this build only through HTTP.
+ * event ids of streams. It reaches a node of the previous release and one of this build only through HTTP.
  */
 @ServerTest
-@ParameterizedClass(name = "release {0}")
-@MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
-@SuppressWarnings("NullAway.Init") // JUnit sets the release and calls start() first.
+@SuppressWarnings("NullAway.Init") // JUnit calls start() first.
 class BrowserReleaseTest {
 
     /** Each {@link Source} shows at least one of these keys. The last one needs escapes. */
@@ -68,8 +64,7 @@ class BrowserReleaseTest {
     private static final int VERSIONS = 50;
     private static final String LAST_EVENT_ID = "Last-Event-ID";
 
-    @Parameter
-    Release release;
+    private final Release release = Release.previous();
 
     private RedisServer redis;
     private SyncBackend backend;
@@ -77,11 +72,7 @@ class BrowserReleaseTest {
     private BrowserNode published;
     private BrowserNode current;
 
-    List<Release> releases() {
-        return List.of(Release.previous());
-    }
-
-    @BeforeParameterizedClassInvocation(injectArguments = false)
+    @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         redis = RedisServer.start(Durability.NONE);
         published = BrowserNode.ofRelease(release, redis.port(), directory);
@@ -92,7 +83,7 @@ class BrowserReleaseTest {
         current.awaitStart();
     }
 
-    @AfterParameterizedClassInvocation
+    @AfterAll
     void stop() {
         published.kill();
         current.kill();

@@ -1,0 +1,14 @@
+package io.distsync.release;
+
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.util.List;
+
+/** Runs the cases of {@link KafkaTopicDataTest} for the later releases, and for a rollback. */
+@FullBuildTest
+class KafkaLaterTopicDataTest extends KafkaTopicDataTest {
+
+    @Override
+    List<Succession> successions() {
+        return Succession.since("7b9415ca");
+    }
+}

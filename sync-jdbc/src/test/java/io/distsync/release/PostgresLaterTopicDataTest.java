@@ -1,0 +1,14 @@
+package io.distsync.release;
+
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.util.List;
+
+/** Runs the cases of {@link PostgresTopicDataTest} for the later releases, and for a rollback. */
+@FullBuildTest
+class PostgresLaterTopicDataTest extends PostgresTopicDataTest {
+
+    @Override
+    List<Succession> successions() {
+        return Succession.since("0.3.0");
+    }
+}
