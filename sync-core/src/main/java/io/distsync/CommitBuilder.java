@@ -51,11 +51,7 @@ public final class CommitBuilder<V> {
         return check(Check.fence(name, token));
     }
 
-    /**
-     * Checks and raises each token of the fence, as {@link #fence(String, Version)} does.
-     *
-     * @since 0.3.0
-     */
+    /** Checks and raises each token of the fence, as {@link #fence(String, Version)} does. */
     public CommitBuilder<V> fence(Fence fence) {
         fence.tokens().forEach((name, token) -> fence(name, token.version()));
         return this;

@@ -38,17 +38,12 @@ public interface DistributedSync<T> extends AutoCloseable {
      * The function receives the stored value, even if this view lags.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
-     * @since 0.4.0
      */
     default Versioned<T> update(UnaryOperator<T> update) {
         throw notImplemented("update");
     }
 
-    /**
-     * The asynchronous form of {@link #update}.
-     *
-     * @since 0.4.0
-     */
+    /** The asynchronous form of {@link #update}. */
     default CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {
         throw notImplemented("updateAsync");
     }
@@ -57,17 +52,12 @@ public interface DistributedSync<T> extends AutoCloseable {
      * {@linkplain #update Updates} the state or the entry, and returns what it was before, as {@link SyncMap#getAndUpdate} does.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
-     * @since 0.7.0
      */
     default Versioned<T> getAndUpdate(UnaryOperator<T> update) {
         throw notImplemented("getAndUpdate");
     }
 
-    /**
-     * The asynchronous form of {@link #getAndUpdate}.
-     *
-     * @since 0.7.0
-     */
+    /** The asynchronous form of {@link #getAndUpdate}. */
     default CompletableFuture<Versioned<T>> getAndUpdateAsync(UnaryOperator<T> update) {
         throw notImplemented("getAndUpdateAsync");
     }
@@ -76,17 +66,12 @@ public interface DistributedSync<T> extends AutoCloseable {
      * Overwrites the state or the entry unconditionally, and removes its lease.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
-     * @since 0.4.0
      */
     default Versioned<T> put(T value) {
         throw notImplemented("put");
     }
 
-    /**
-     * The asynchronous form of {@link #put}.
-     *
-     * @since 0.4.0
-     */
+    /** The asynchronous form of {@link #put}. */
     default CompletableFuture<Versioned<T>> putAsync(T value) {
         throw notImplemented("putAsync");
     }
@@ -109,7 +94,6 @@ public interface DistributedSync<T> extends AutoCloseable {
      *
      * @param condition receives the result of {@link #get}. If that is {@code null}, a {@code NullPointerException} counts as false
      * @return false if the timeout elapsed or the handle was closed
-     * @since 0.6.0
      */
     default boolean waitUntil(Predicate<? super T> condition, Duration timeout) throws InterruptedException {
         throw notImplemented("waitUntil");

@@ -38,8 +38,6 @@ public final class LeaseOptions {
     /**
      * Sets a {@linkplain #ttl time to live} if the write creates the entry. An existing entry keeps its lease, so later
      * writes do not postpone the expiry. A {@link CommitBuilder} refuses these options, because it does not read the entry.
-     *
-     * @since 0.3.0
      */
     public static LeaseOptions ttlOnCreate(Duration ttl) {
         return new LeaseOptions(new LeaseChoice(LeaseRule.fixed(ttl), LeaseRule.keep()));

@@ -21,8 +21,6 @@ public record MapChange<V>(String key, Versioned<V> versioned, Version previous,
     /**
      * Returns whether this {@code DELETE} stands for an entry that has vanished while the listener missed changes. The entry may
      * just as well have expired. The version of such a change orders it, but is no position in the log.
-     *
-     * @since 0.4.0
      */
     public boolean removalInferred() {
         return versioned.removalInferred();

@@ -53,8 +53,6 @@ public interface MapListener<V> {
      * <pre>{@code
      * users.follow(Scope.entries(), Version.ABSENT, MapListener.withPrevious((change, previous) -> …));
      * }</pre>
-     *
-     * @since 0.4.0
      */
     static <V> MapListener<V> withPrevious(WithPrevious<V> listener) {
         return Objects.requireNonNull(listener, "listener");
@@ -67,8 +65,6 @@ public interface MapListener<V> {
      * <p>The values come from the listener's first entries and later changes. The registration therefore throws an {@link
      * IllegalArgumentException} if the listener resumes from a position, follows the log scope or a topic that logs keys only, or
      * overrides {@link #onSnapshot}.
-     *
-     * @since 0.4.0
      */
     @FunctionalInterface
     interface WithPrevious<V> extends MapListener<V> {

@@ -30,28 +30,18 @@ public interface MapReplica<V> extends AutoCloseable {
      */
     Map<String, Versioned<V>> entries();
 
-    /**
-     * Returns the number of {@link #entries()} without copying them.
-     *
-     * @since 0.4.0
-     */
+    /** Returns the number of {@link #entries()} without copying them. */
     default int size() {
         return entries().size();
     }
 
-    /**
-     * Returns a copy of the keys of {@link #entries()} in ascending order, without copying a value.
-     *
-     * @since 0.4.0
-     */
+    /** Returns a copy of the keys of {@link #entries()} in ascending order, without copying a value. */
     default Set<String> keys() {
         return entries().keySet();
     }
 
     /**
      * Returns the values as a read-only map that follows this replica. Each iteration copies the entries, in ascending order of their keys.
-     *
-     * @since 0.7.0
      */
     default Map<String, V> asMap() {
         return Collections.unmodifiableMap(new ReplicaMap<V>(

@@ -21,10 +21,6 @@ public @interface SyncTopic {
     /** Whether concurrent updates of one node may share one revision; see {@link Topic#withConflation()}. */
     boolean conflated() default false;
 
-    /**
-     * Whether any thread may run the topic's update functions; see {@link Topic#withFunctionsOnAnyThread()}.
-     *
-     * @since 0.7.0
-     */
+    /** Whether any thread may run the topic's update functions; see {@link Topic#withFunctionsOnAnyThread()}. */
     boolean functionsOnAnyThread() default false;
 }

@@ -122,8 +122,6 @@ public final class Topic<T> {
      * Returns a copy whose update functions may run on any thread, such as that of another caller. Concurrent updates then need fewer
      * switches between threads. Use it only if each function of the topic depends on nothing but its argument and the values that it has
      * captured. The option is not stored, so nodes may differ in it.
-     *
-     * @since 0.7.0
      */
     public Topic<T> withFunctionsOnAnyThread() {
         return new Topic<>(name, type, initial, conflated, true, options, hasOwnRetention);
@@ -176,11 +174,7 @@ public final class Topic<T> {
         return conflated;
     }
 
-    /**
-     * Returns whether any thread may run the update functions.
-     *
-     * @since 0.7.0
-     */
+    /** Returns whether any thread may run the update functions. */
     public boolean functionsOnAnyThread() {
         return functionsOnAnyThread;
     }

@@ -16,8 +16,6 @@ public record Versioned<T>(T value, Version version, boolean present) {
      * Returns whether the entry is absent although the node has not seen its removal. A listener receives such a state if the entry
      * has vanished while the history was lost or trimmed. The entry was then either deleted or has expired, at an unknown time. The
      * store keeps nothing of a removed entry, so the result is also {@code true} when a read finds no entry.
-     *
-     * @since 0.4.0
      */
     public boolean removalInferred() {
         return !present && version.link() == 0;

@@ -58,8 +58,6 @@ import org.junit.jupiter.api.Test;
 /**
  * The conformance suite for the first read of each recipe's view. One node writes. Another node then opens the view, and
  * receives no reply until its first read is waiting.
- *
- * @since 0.3.0
  */
 @Tag("first-reads")
 public abstract class FirstReadConformance extends RecipeConformance {

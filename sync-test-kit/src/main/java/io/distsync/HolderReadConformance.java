@@ -47,8 +47,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The conformance suite for the local reads of the holder of a lock, a permit, a job's run, a term or a shard. A backend that does not
  * extend {@code AbstractSyncBackend} must implement {@code SyncBackend.catchUp} to pass it.
- *
- * @since 0.6.0
  */
 @Tag("holder-reads")
 public abstract class HolderReadConformance extends RecipeConformance {

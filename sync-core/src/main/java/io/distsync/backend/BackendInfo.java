@@ -45,8 +45,6 @@ public record BackendInfo(
      * The key of a detail that is present while commits wait for locks of other transactions. Its value is the number of
      * milliseconds within which the store applies or refuses such a commit. A call whose timeout ends meanwhile waits for that
      * reply, so that its outcome is known.
-     *
-     * @since 0.3.0
      */
     public static final String LOCK_WAIT_MILLIS = "lockWaitMillis";
 
@@ -60,8 +58,6 @@ public record BackendInfo(
      * The key of the {@linkplain #details detail} by which a backend declares that a request may succeed although {@link
      * #unreachableSince} is set: its first connection attempt is still running, or only some of its servers are down. The first
      * read of a view then waits for the store. The value is {@code true}.
-     *
-     * @since 0.3.0
      */
     public static final String MAY_RESPOND = "mayRespond";
 
@@ -69,16 +65,12 @@ public record BackendInfo(
      * The key of the {@linkplain #details detail} by which a backend declares that its store refuses this node until an operator
      * acts, as for a wrong password. Unlike an outage, a refusal keeps a node unready while its views cannot load. The value is
      * {@code true}.
-     *
-     * @since 0.5.0
      */
     public static final String REFUSED = "refused";
 
     /**
      * The key of the {@linkplain #details detail} by which a backend declares that no other process can use its store. A cron
      * job then needs no explicit time zone. The value is {@code true}.
-     *
-     * @since 0.3.0
      */
     public static final String SINGLE_PROCESS = "singleProcess";
 
@@ -86,8 +78,6 @@ public record BackendInfo(
      * The key of the {@linkplain #details detail} by which a backend declares that its subscriptions become {@linkplain
      * FeedState#STALE stale} even if the store has never responded. The starter then reports the same state for a subscription
      * that waits for its check for an unfinished restore. The value is {@code true}.
-     *
-     * @since 0.3.0
      */
     public static final String STARTS_STALE = "startsStale";
 
@@ -95,16 +85,12 @@ public record BackendInfo(
      * The key of the {@linkplain #details detail} by which a backend declares that its settings let a failover lose
      * acknowledged commits. The value names the loss and its remedy, such as "acknowledged commits, unless
      * sync.redis.replicas is set". The health details of an application with an event store then contain a warning.
-     *
-     * @since 0.3.0
      */
     public static final String FAILOVER_LOSES = "failoverLoses";
 
     /**
      * The key of the {@linkplain #details detail} by which a backend reports how many commits it has given up {@linkplain
      * #broadcast broadcasting} since its start, as a decimal number. The detail is absent while there are none.
-     *
-     * @since 0.3.0
      */
     public static final String LOST_BROADCASTS = "lostBroadcasts";
 

@@ -25,8 +25,6 @@ public interface BackendTransaction {
     /**
      * Locks the head of a topic in order to change the selected entries. A store with {@link Turns} may first let the places of
      * these entries have their turn, for at most a second.
-     *
-     * @since 0.3.0
      */
     default void lock(String topic, Selection selection) {
         lock(List.of(topic));
@@ -38,8 +36,6 @@ public interface BackendTransaction {
     /**
      * Performs a {@link #read} for a caller that needs no positions. A staged entry may have the version {@link
      * StagingArea#UNMOVED}, and the head has no meaning.
-     *
-     * @since 0.4.0
      */
     default Page readWithoutMoving(String topic, Selection selection) {
         return read(topic, selection);
@@ -70,8 +66,6 @@ public interface BackendTransaction {
     /**
      * Returns the staging area of an event store, whose reads are valid until the next rollback to a savepoint. If the result is
      * empty, the caller locks the head and commits instead.
-     *
-     * @since 0.3.0
      */
     default Optional<StagingArea> staging(String topic) {
         return Optional.empty();

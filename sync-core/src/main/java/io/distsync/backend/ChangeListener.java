@@ -37,8 +37,6 @@ public interface ChangeListener {
     /**
      * Returns whether this listener would read the entries that the next changes of a keys-only log name. A feed that has to fetch
      * the log anyway may then add to a write the payload that its entry still has. Any thread may call this method at any time.
-     *
-     * @since 0.3.0
      */
     default boolean wantsPayloads() {
         return false;

@@ -86,11 +86,7 @@ public record Commit(
         return headers.isEmpty() ? Map.of() : headers.get(mutation);
     }
 
-    /**
-     * Returns the keys that the commit checks or writes. The key of a sequential put is not known in advance, and is left out.
-     *
-     * @since 0.3.0
-     */
+    /** Returns the keys that the commit checks or writes. The key of a sequential put is not known in advance, and is left out. */
     public Set<String> keys() {
         Set<String> keys = new LinkedHashSet<>();
         for (Check check : checks) {

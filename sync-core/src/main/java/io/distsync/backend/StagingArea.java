@@ -13,16 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At every isolation level, the reads see all committed entries, moved or not, and the entries that this transaction has staged.
  * The heads and the versions of staged entries have no meaning.
- *
- * @since 0.3.0
  */
 public interface StagingArea {
 
-    /**
-     * Stands for the version that a staged entry receives when it moves. No store assigns its epoch together with its link.
-     *
-     * @since 0.4.0
-     */
+    /** Stands for the version that a staged entry receives when it moves. No store assigns its epoch together with its link. */
     Version UNMOVED = new Version(0, 1, Long.MIN_VALUE);
 
     /**
@@ -66,8 +60,6 @@ public interface StagingArea {
     /**
      * Returns whether a write that prepares the append to the locked stream belongs in the transaction, although it then holds the
      * head. An ordinary commit could wait for the transaction's own connection.
-     *
-     * @since 0.4.0
      */
     default boolean preparesInTransaction() {
         return false;
@@ -77,7 +69,6 @@ public interface StagingArea {
      * Precedes the wait for an ordinary call. It returns at the latest when that call has ended.
      *
      * @throws io.distsync.error.NotAppliedException if open transactions leave no connection for the call, which may still run later
-     * @since 0.4.0
      */
     default void requireConnectionFor(CompletableFuture<?> call) {}
 }

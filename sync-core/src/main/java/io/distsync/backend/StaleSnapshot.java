@@ -3,8 +3,6 @@ package io.distsync.backend;
 /**
  * A snapshot of a server that has turned read-only. It has every commit that this server has acknowledged, but another server may
  * have accepted later ones.
- *
- * @since 0.4.0
  */
 public interface StaleSnapshot extends StoreSnapshot {
 

@@ -118,7 +118,6 @@ public interface StoreAdmin {
      *
      * @param idleMillis the {@linkplain TopicOptions#idleMillis() idle time}, from 1 ms to 1 day
      * @return whether the topic was purged
-     * @since 0.3.0
      */
     default CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
         return CompletableFuture.failedFuture(new RejectedException(
@@ -130,7 +129,6 @@ public interface StoreAdmin {
      * time, and throws its failures. The default is empty, so a backup reads each topic at another moment.
      *
      * @throws io.distsync.error.NotAppliedException if the store is unavailable
-     * @since 0.3.0
      */
     default Optional<StoreSnapshot> openSnapshot() {
         return Optional.empty();
@@ -141,7 +139,6 @@ public interface StoreAdmin {
      * and by default, the result is empty. The call writes nothing, and does not make the server count as reachable.
      *
      * @throws RejectedException if the snapshot would lack a commit of this server
-     * @since 0.4.0
      */
     default Optional<StaleSnapshot> openStaleSnapshot() {
         return Optional.empty();

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread uses a snapshot, and its methods block for a bounded time. After a {@link io.distsync.error.NotAppliedException}, the
  * caller can only close it.
- *
- * @since 0.3.0
  */
 public interface StoreSnapshot extends AutoCloseable {
 

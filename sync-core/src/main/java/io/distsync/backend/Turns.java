@@ -26,8 +26,6 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Places are not entries: they use no revision, and no read, feed or backup shows them. The methods are thread-safe and do not
  * block. To implement this interface, extend {@code io.distsync.backend.support.AbstractTurns}.
- *
- * @since 0.3.0
  */
 public interface Turns {
 
@@ -69,7 +67,6 @@ public interface Turns {
      *
      * @return empty if the backend cannot wait at present, which is the default. The stage does not fail, but has no page if the wait
      *     or the read has failed
-     * @since 0.4.0
      */
     default Optional<CompletionStage<Optional<Page>>> awaitRemovals(QueuedEntry entry) {
         return Optional.empty();
@@ -82,7 +79,6 @@ public interface Turns {
      * @param blockers a range of earlier entries, whose limit is the number of them that certainly blocks this entry
      * @param exclusive whether all later entries wait for this one, so that none of them watches an earlier one
      * @param selection the entries to read after the wait
-     * @since 0.4.0
      */
     record QueuedEntry(
             String topic,
@@ -103,7 +99,6 @@ public interface Turns {
      *
      * @param id identifies the place. Its sender is that of the commit that will use the turn. A sender may have several places
      * @param keys from 1 to {@link Limits#MAX_MUTATIONS} distinct keys
-     * @since 0.3.0
      */
     record Place(String topic, RequestId id, List<String> keys) {
 

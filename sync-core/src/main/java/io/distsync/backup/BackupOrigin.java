@@ -9,7 +9,6 @@ import io.distsync.internal.message.Text;
  *
  * @param application the name of the application
  * @param store a name by which an operator recognizes the store, such as its address and prefix. It must not contain secrets
- * @since 0.3.0
  */
 public record BackupOrigin(String application, String store) {
 

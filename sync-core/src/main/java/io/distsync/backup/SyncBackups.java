@@ -106,18 +106,12 @@ public final class SyncBackups {
     /**
      * Returns a copy that knows its application and store. Its backups carry both names. Its restores refuse the backup of another
      * application, and log a warning for that of another store. The default is {@link BackupOrigin#UNKNOWN}.
-     *
-     * @since 0.3.0
      */
     public SyncBackups withOrigin(BackupOrigin value) {
         return new SyncBackups(backend, value, codec, timeout, listener, time, scheduler, allowsReadOnly);
     }
 
-    /**
-     * Returns the names that the backups of this instance carry.
-     *
-     * @since 0.3.0
-     */
+    /** Returns the names that the backups of this instance carry. */
     public BackupOrigin origin() {
         return origin;
     }
@@ -161,8 +155,6 @@ public final class SyncBackups {
      * Returns a copy whose backups also read a PostgreSQL server that has turned read-only. The caller vouches that no other server has
      * taken over, because a former primary lacks the later commits. Such a backup does not enter the {@link #history()}. It fails with
      * {@link RejectedException} while committed events are still staged.
-     *
-     * @since 0.4.0
      */
     public SyncBackups allowingReadOnly() {
         return new SyncBackups(backend, origin, codec, timeout, listener, time, scheduler, true);
@@ -260,8 +252,6 @@ public final class SyncBackups {
     /**
      * Reads the last 100 complete backups that any node has made of this store, the latest first. The history of a restored store
      * starts with the backup that it comes from.
-     *
-     * @since 0.3.0
      */
     public List<BackupRecord> history() {
         try (StoreRequests store = connect()) {
@@ -269,11 +259,7 @@ public final class SyncBackups {
         }
     }
 
-    /**
-     * Reads the {@link #history()} without blocking. Makes one attempt, under the rules of {@link SyncBackend}.
-     *
-     * @since 0.3.0
-     */
+    /** Reads the {@link #history()} without blocking. Makes one attempt, under the rules of {@link SyncBackend}. */
     public CompletionStage<List<BackupRecord>> historyAsync() {
         return BackupHistory.read(new StoreAccess(backend, timeout).admin());
     }
@@ -293,7 +279,6 @@ public final class SyncBackups {
      * Reads the application and the store from the start of a file, without verifying the rest.
      *
      * @throws InvalidBackupException if the file does not start like a backup
-     * @since 0.3.0
      */
     public static BackupOrigin originOf(Path file) throws IOException {
         try (BackupFile backup = BackupFile.open(file)) {
@@ -330,7 +315,6 @@ public final class SyncBackups {
      *
      * @throws RejectedException also if a node still holds a lease after one minute. A store with a state, an entry, a counter, an event or
      *     configuration is still refused
-     * @since 0.3.0
      */
     public RestoreOutcome restoreReplacingBookkeeping(Path file, RestoreOptions options) throws IOException {
         requireNonNull(file, "file");
@@ -348,7 +332,6 @@ public final class SyncBackups {
      *
      * @param directory contains the backup files
      * @param definitions returns the definition of a topic, if this node knows it. An import refuses values of another type
-     * @since 0.3.0
      */
     public ResourceKind inventory(Path directory, Function<String, Optional<Topic<?>>> definitions) {
         return new ImportInventory(

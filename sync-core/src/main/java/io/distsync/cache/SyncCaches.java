@@ -212,8 +212,6 @@ public final class SyncCaches implements AutoCloseable {
          * returned task runs only if the load changes its thread, and must run the given task before it returns.
          *
          * <p>Without a function, or if it throws, the loader runs without the variables, and its cache warns once.
-         *
-         * @since 0.3.0
          */
         public Builder loaderDecorator(UnaryOperator<Runnable> value) {
             loaderDecorator = Objects.requireNonNull(value, "loaderDecorator");

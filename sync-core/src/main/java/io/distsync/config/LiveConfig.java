@@ -18,8 +18,6 @@ public interface LiveConfig<T> extends Supplier<T>, AutoCloseable {
     /**
      * Returns a future that completes when the stored documents are bound or rejected, so that no read waits. It has no timeout, and
      * fails with {@link io.distsync.error.ServiceClosedException} if this object closes first.
-     *
-     * @since 0.3.0
      */
     default CompletableFuture<LiveConfig<T>> whenLoaded() {
         return CompletableFuture.completedFuture(this);

@@ -160,8 +160,6 @@ public final class LeasedCounter implements AutoCloseable {
     /**
      * Returns a future that completes when the shares of the other nodes have loaded, so that no read waits. It has no timeout, and
      * fails with {@link io.distsync.error.ServiceClosedException} if the counter closes first.
-     *
-     * @since 0.3.0
      */
     public CompletableFuture<LeasedCounter> whenLoaded() {
         return firstLoad.whenLoaded(this);

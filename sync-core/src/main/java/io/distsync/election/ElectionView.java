@@ -18,18 +18,12 @@ public interface ElectionView extends AutoCloseable {
     /**
      * Returns a future that completes when the view has loaded, so that no read waits. It has no timeout, and
      * fails with {@link io.distsync.error.ServiceClosedException} if the view closes first.
-     *
-     * @since 0.3.0
      */
     default CompletableFuture<ElectionView> whenLoaded() {
         return CompletableFuture.completedFuture(this);
     }
 
-    /**
-     * Returns whether the view has loaded. Monitoring code checks this before it reads the leader, so that it never waits.
-     *
-     * @since 0.3.0
-     */
+    /** Returns whether the view has loaded. Monitoring code checks this before it reads the leader, so that it never waits. */
     default boolean isLoaded() {
         return true;
     }

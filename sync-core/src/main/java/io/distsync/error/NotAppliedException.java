@@ -25,11 +25,7 @@ public class NotAppliedException extends SyncException {
         super(message, cause);
     }
 
-    /**
-     * Returns an exception that {@linkplain #isTransient is transient}, unlike those that the constructors create.
-     *
-     * @since 0.3.0
-     */
+    /** Returns an exception that {@linkplain #isTransient is transient}, unlike those that the constructors create. */
     public static NotAppliedException transientFailure(String message, @Nullable Throwable cause) {
         NotAppliedException exception =
                 cause == null ? new NotAppliedException(message) : new NotAppliedException(message, cause);

@@ -27,8 +27,6 @@ public abstract class SyncException extends RuntimeException {
     /**
      * Returns whether the operation was not applied, and the same call may succeed after a back-off. The result is {@code false}
      * for an unknown outcome, for an interrupted or cancelled call, and for a refusal that the caller must resolve first.
-     *
-     * @since 0.3.0
      */
     public boolean isTransient() {
         return false;
@@ -38,8 +36,6 @@ public abstract class SyncException extends RuntimeException {
      * Returns whether the failure is, or wraps, a {@linkplain #isTransient transient} exception. Use this method as the predicate
      * of a retry. The outermost {@code SyncException} decides, because an unknown outcome often has a transient cause. A
      * suppressed unknown outcome also prevents the retry.
-     *
-     * @since 0.3.0
      */
     public static boolean isRetryable(Throwable failure) {
         boolean suppressesUnknown = causes(failure)

@@ -29,8 +29,6 @@ public sealed interface EventConsumer extends AutoCloseable permits Projection, 
     /**
      * Returns how long this node has seen events wait while their checkpoint has not moved, whatever the cause. The time is
      * zero while the consumer is idle or stopped, and before this node has started it. Performs no I/O.
-     *
-     * @since 0.3.0
      */
     Duration timeWithoutProgress();
 

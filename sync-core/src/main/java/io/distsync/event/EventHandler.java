@@ -21,11 +21,7 @@ public final class EventHandler implements EventConsumer {
 
     private final Projection delivery;
 
-    /**
-     * The side effect of an event, which completes later.
-     *
-     * @since 0.3.0
-     */
+    /** The side effect of an event, which completes later. */
     @FunctionalInterface
     public interface AsyncAction<E> {
 
@@ -73,8 +69,6 @@ public final class EventHandler implements EventConsumer {
     /**
      * Like {@link #start}, but this node becomes a candidate only when the stage completes normally, or when a caller waits in
      * {@link #whenProcessed}. The Spring Boot starter thus holds handlers back until the application's runners have returned.
-     *
-     * @since 0.3.0
      */
     public EventHandler startAfter(SyncElections elections, CompletionStage<?> ready) {
         delivery.startAfter(elections, Objects.requireNonNull(ready, "ready"));
@@ -86,11 +80,7 @@ public final class EventHandler implements EventConsumer {
         return delivery.status();
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @since 0.3.0
-     */
+    /** {@inheritDoc} */
     @Override
     public Duration timeWithoutProgress() {
         return delivery.timeWithoutProgress();

@@ -66,8 +66,6 @@ public final class EventHandlerOptions {
 
     /**
      * Returns a copy with another {@linkplain ProjectionOptions#withStallTime stall time}, for effects that may take longer than 30 seconds.
-     *
-     * @since 0.3.0
      */
     public EventHandlerOptions withStallTime(Duration value) {
         return new EventHandlerOptions(start, processing.withStallTime(value), hasRetryTime, concurrency);
@@ -84,7 +82,6 @@ public final class EventHandlerOptions {
      * checkpoint passes an event only after all earlier events, so a change of the owner can repeat this many more.
      *
      * @param value the number of consecutive events after the checkpoint that the handler may start, from 1 to 500. The default is 1
-     * @since 0.4.0
      */
     public EventHandlerOptions withConcurrency(int value) {
         return new EventHandlerOptions(

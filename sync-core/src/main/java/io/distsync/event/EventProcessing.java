@@ -26,8 +26,6 @@ public sealed interface EventProcessing permits EventWork {
      * Keeps the higher versions of projections from replacing the active generation until the stage completes normally.
      * They still build their generation. A version switches earlier only if no older node runs and a caller waits in
      * {@link Projection#whenProcessed}. Call this method before the projections start.
-     *
-     * @since 0.3.0
      */
     void switchVersionsAfter(CompletionStage<?> ready);
 
@@ -46,18 +44,12 @@ public sealed interface EventProcessing permits EventWork {
     /** Interrupts the handlers that are still running, except the caller. */
     void interrupt();
 
-    /**
-     * Returns whether events are being passed to a handler, a read model or a subscriber.
-     *
-     * @since 0.3.0
-     */
+    /** Returns whether events are being passed to a handler, a read model or a subscriber. */
     boolean isBusy();
 
     /**
      * Returns a future that completes as soon as an event handler or a projection with a shared read model is started and not
      * closed, which may be now. Its callbacks must not block.
-     *
-     * @since 0.3.0
      */
     CompletableFuture<Void> whenSharedConsumerStarted();
 }

@@ -401,7 +401,6 @@ public final class EventStore<E> implements AutoCloseable {
      * not fail if the store is unavailable; the first owner then stores the start.
      *
      * @throws IllegalArgumentException if this object already has an open projection or event handler with that name
-     * @since 0.3.0
      */
     public EventHandler asyncHandler(String name, EventHandlerOptions options, EventHandler.AsyncAction<E> action) {
         checkHandler(name, options, action);
@@ -422,11 +421,7 @@ public final class EventStore<E> implements AutoCloseable {
         return handler;
     }
 
-    /**
-     * Variant of {@link #asyncHandler} for an action that blocks until its effect is complete.
-     *
-     * @since 0.3.0
-     */
+    /** Variant of {@link #asyncHandler} for an action that blocks until its effect is complete. */
     public EventHandler blockingHandler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
         checkHandler(name, options, action);
         if (options.concurrency() > 1) {

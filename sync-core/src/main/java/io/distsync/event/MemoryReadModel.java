@@ -81,7 +81,6 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
      * fails with {@link io.distsync.error.ServiceClosedException} if the projection closes first.
      *
      * @throws IllegalStateException if no projection has this read model
-     * @since 0.3.0
      */
     public CompletableFuture<MemoryReadModel<E, S>> whenLoaded() {
         Replay first = replay;

@@ -165,11 +165,7 @@ public final class Projection implements EventConsumer {
                 rebuild == null ? null : rebuild.status(lastRevision));
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @since 0.3.0
-     */
+    /** {@inheritDoc} */
     @Override
     public Duration timeWithoutProgress() {
         return closed ? Duration.ZERO : control.measureStall();

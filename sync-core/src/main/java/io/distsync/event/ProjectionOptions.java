@@ -77,7 +77,6 @@ public final class ProjectionOptions {
      * is {@code WAITING} with a problem. After a rollback, the older version waits this long for a newer node before it rebuilds the read model.
      *
      * @param value from 1 ms to 1 day, and 30 seconds by default
-     * @since 0.3.0
      */
     public ProjectionOptions withStallTime(Duration value) {
         if (Objects.requireNonNull(value, "stallTime").compareTo(Duration.ofMillis(1)) < 0

@@ -69,8 +69,6 @@ public final class JobOptions {
     /**
      * Returns a copy whose schedule starts now if it replaces another one. By default, it catches up if the former schedule has
      * missed a due time. This option suits a job that was turned off on purpose.
-     *
-     * @since 0.3.0
      */
     public JobOptions withoutCatchUpOnChange() {
         return new JobOptions(
@@ -83,7 +81,6 @@ public final class JobOptions {
      * delay. It applies neither to a fixed delay nor to a manual run.
      *
      * @throws IllegalArgumentException if the age is shorter than a second or longer than 100 years
-     * @since 0.3.0
      */
     public JobOptions withMaxCatchUpAge(Duration value) {
         long millis = JobSchedule.millis("maximum catch-up age", value, Duration.ofSeconds(1));

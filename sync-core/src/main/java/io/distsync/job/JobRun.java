@@ -40,7 +40,6 @@ public interface JobRun extends FencedHolder {
      * {@linkplain Shard#fence() shard's fence}, so runs of different shards do not reject each other.
      *
      * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
-     * @since 0.3.0
      */
     @Override
     default Fence fence() {

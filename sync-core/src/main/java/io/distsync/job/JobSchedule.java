@@ -82,11 +82,7 @@ public final class JobSchedule {
         return periodic(Kind.DELAY, "fixed delay", delay);
     }
 
-    /**
-     * Returns a schedule without due times, for a job that runs only after {@link SyncJobs#trigger}.
-     *
-     * @since 0.3.0
-     */
+    /** Returns a schedule without due times, for a job that runs only after {@link SyncJobs#trigger}. */
     public static JobSchedule manual() {
         return of("manual", time -> null);
     }

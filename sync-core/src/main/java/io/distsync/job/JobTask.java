@@ -21,8 +21,6 @@ public interface JobTask {
     /**
      * Returns a task that waits for the stage of an action. A failed stage fails the attempt. An interrupt neither cancels the stage
      * nor ends the wait, so long work should check {@link JobRun#isValid}, and the stage must always complete.
-     *
-     * @since 0.3.0
      */
     static JobTask async(AsyncAction action) {
         Objects.requireNonNull(action, "action");
@@ -37,11 +35,7 @@ public interface JobTask {
         };
     }
 
-    /**
-     * Work that continues after its method has returned.
-     *
-     * @since 0.3.0
-     */
+    /** Work that continues after its method has returned. */
     @FunctionalInterface
     interface AsyncAction {
 

@@ -132,8 +132,6 @@ public final class SyncJobs implements AutoCloseable {
     /**
      * Returns a future that completes as soon as this node has scheduled a job, which may be now. A container uses it to keep the
      * process alive. Its callbacks must not block.
-     *
-     * @since 0.3.0
      */
     public synchronized CompletableFuture<Void> whenScheduled() {
         if (names.isEmpty() && nextJob.isDone()) {
@@ -249,8 +247,6 @@ public final class SyncJobs implements AutoCloseable {
     /**
      * Stores the jobs, but until {@link #start} starts only the manual runs of jobs that this instance {@linkplain #trigger
      * triggers}. An application can thus run a job while it prepares what its other jobs need. Other nodes are not affected.
-     *
-     * @since 0.3.0
      */
     public void startOnRequest() {
         start(driver::startOnRequest);

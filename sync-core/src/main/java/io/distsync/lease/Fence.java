@@ -45,7 +45,6 @@ public record Fence(Map<String, FencingToken> tokens) {
      * Returns a fence with the tokens of both. It rejects a write if either fence would.
      *
      * @throws IllegalArgumentException if a name has two different tokens, or if the result has more than 16 tokens
-     * @since 0.3.0
      */
     public Fence and(Fence other) {
         Map<String, FencingToken> all = new TreeMap<>(tokens);

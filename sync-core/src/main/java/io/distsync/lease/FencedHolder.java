@@ -1,10 +1,6 @@
 package io.distsync.lease;
 
-/**
- * The holder of a lease that can fence its writes: a lock grant, a leader's term, a shard or the run of a job. No method blocks.
- *
- * @since 0.3.0
- */
+/** The holder of a lease that can fence its writes: a lock grant, a leader's term, a shard or the run of a job. No method blocks. */
 public interface FencedHolder {
 
     /** Returns a token that is greater than that of every earlier holder, for a resource outside the store. */

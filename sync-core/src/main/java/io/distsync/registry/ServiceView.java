@@ -106,11 +106,7 @@ public final class ServiceView {
         return snapshot().matching(filter);
     }
 
-    /**
-     * Returns whether the view has loaded. Monitoring code checks this before a lookup, so that it never waits.
-     *
-     * @since 0.3.0
-     */
+    /** Returns whether the view has loaded. Monitoring code checks this before a lookup, so that it never waits. */
     public boolean isLoaded() {
         return firstLoad.isLoaded();
     }

@@ -30,8 +30,6 @@ public interface ShardView extends AutoCloseable {
     /**
      * Returns a future that completes when the view has loaded, so that no read waits. It has no timeout, and
      * fails with {@link io.distsync.error.ServiceClosedException} if the view closes first.
-     *
-     * @since 0.3.0
      */
     default CompletableFuture<ShardView> whenLoaded() {
         return CompletableFuture.completedFuture(this);

@@ -100,17 +100,12 @@ public interface SyncTransaction {
      * @return the version of the stream after these events
      * @throws IllegalStateException if this transaction has staged with an older token of the same fence
      * @throws io.distsync.event.WrongVersionException if the stream does not meet the expectation
-     * @since 0.3.0
      */
     default <E> long stage(EventStore<E> store, String stream, Expected expected, List<? extends E> events) {
         return append(store, stream, expected, events).version();
     }
 
-    /**
-     * Performs a {@link #stage} that is safe to repeat, as {@link EventStore#appendOnce} is. A rollback also forgets the event ids.
-     *
-     * @since 0.3.0
-     */
+    /** Performs a {@link #stage} that is safe to repeat, as {@link EventStore#appendOnce} is. A rollback also forgets the event ids. */
     default <E> long stageOnce(
             EventStore<E> store, String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
         return appendOnce(store, stream, expected, events).version();
@@ -180,7 +175,6 @@ public interface SyncTransaction {
      * wait for each other.
      *
      * @throws io.distsync.error.StaleTokenException if a newer holder has raised the fence
-     * @since 0.3.0
      */
     default void fence(Fence fence) {
         fence.tokens().forEach(this::fence);
@@ -189,8 +183,6 @@ public interface SyncTransaction {
     /**
      * Checks and raises a holder's fence in a topic, as {@link #fence(Fence)} does. Ordinary fenced writes to the topic check the
      * same fence.
-     *
-     * @since 0.3.0
      */
     default void fence(Topic<?> topic, Fence fence) {
         fence.tokens().forEach((name, token) -> fence(topic, name, token));

@@ -50,20 +50,12 @@ public interface TransactionalMap<V> {
     /** Writes the entry if it has exactly this version. {@link Version#ABSENT} requires an absent entry. */
     CasResult<V> compareAndSet(String key, Version expected, V value);
 
-    /**
-     * Creates the entry unless it exists.
-     *
-     * @since 0.3.0
-     */
+    /** Creates the entry unless it exists. */
     default CasResult<V> putIfAbsent(String key, V value) {
         return compareAndSet(key, Version.ABSENT, value);
     }
 
-    /**
-     * Creates the entry with the lease options, unless it exists.
-     *
-     * @since 0.3.0
-     */
+    /** Creates the entry with the lease options, unless it exists. */
     default CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement putIfAbsent");
     }

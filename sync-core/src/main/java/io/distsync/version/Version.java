@@ -41,7 +41,6 @@ public record Version(long epoch, long revision, long link) implements Comparabl
      * method to bind a header, a request parameter or a path variable.
      *
      * @throws IllegalArgumentException if the text has another form
-     * @since 0.4.0
      */
     public static Version of(String text) {
         Matcher tag = ENTITY_TAG.matcher(text);

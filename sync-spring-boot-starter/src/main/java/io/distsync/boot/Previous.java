@@ -23,7 +23,6 @@ import java.lang.annotation.Target;
  * it. A method that takes a {@link io.distsync.MapChange} recognizes this case, because its {@code previous()} version is not absent.
  *
  * @see io.distsync.MapListener#withPrevious
- * @since 0.4.0
  */
 @Documented
 @Target(ElementType.PARAMETER)

@@ -58,8 +58,6 @@ public final class SyncFlux {
      * subscriber needs a commit that neither the node's buffer nor the log has, with {@link io.distsync.error.UndecodableStateException} if a
      * value cannot be decoded, and with {@link io.distsync.error.RejectedException} if the map is too large for the heap. A new
      * subscription starts with the current entries again.
-     *
-     * @since 0.4.0
      */
     public static <V> Flux<List<MapChange<V>>> changes(SyncMap<V> map) {
         return Flux.create(sink -> new MapEmitter<>(map, sink).start());

@@ -51,11 +51,7 @@ import java.util.concurrent.TimeUnit;
 @Repeatable(SyncJob.List.class)
 public @interface SyncJob {
 
-    /**
-     * The cron expression, rate or delay of a job that runs only after {@link SyncJobs#trigger}.
-     *
-     * @since 0.3.0
-     */
+    /** The cron expression, rate or delay of a job that runs only after {@link SyncJobs#trigger}. */
     String MANUAL = "manual";
 
     /** The unique name under which the store remembers the job. A job with another name is a new job. */
@@ -106,7 +102,6 @@ public @interface SyncJob {
      * The age beyond which a missed due time is not made up. By default, there is no limit.
      *
      * @see JobOptions#withMaxCatchUpAge
-     * @since 0.3.0
      */
     String maxCatchUpAge() default "";
 
@@ -129,16 +124,10 @@ public @interface SyncJob {
      * The qualifier or bean name of the scheduler whose {@code TaskDecorator} and {@code ErrorHandler} apply. Defaults to the
      * scheduler that {@code @Scheduled} would use, and a {@code SchedulingConfigurer} overrides both.
      * The size of its pool does not limit the jobs.
-     *
-     * @since 0.3.0
      */
     String scheduler() default "";
 
-    /**
-     * The container of repeated {@link SyncJob} annotations.
-     *
-     * @since 0.3.0
-     */
+    /** The container of repeated {@link SyncJob} annotations. */
     @Documented
     @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
     @Retention(RetentionPolicy.RUNTIME)

@@ -105,8 +105,6 @@ public @interface SyncListener {
     /**
      * The start of the keys whose changes a map's method receives. Defaults to all keys. May contain placeholders and
      * expressions, but no wildcards.
-     *
-     * @since 0.3.0
      */
     String prefix() default "";
 
@@ -114,8 +112,6 @@ public @interface SyncListener {
      * Whether the method skips the state or the entries that exist when it starts, so that a restarted node does not receive an old notice.
      * After a reset, it receives the entries that were written or removed in the gap. If the start could not reach the store, the method also
      * skips the changes until the first load. The node warns in both cases. Not allowed with {@link LeaderOnly} or {@link EachShard}.
-     *
-     * @since 0.4.0
      */
     boolean laterOnly() default false;
 

@@ -7,8 +7,6 @@ import org.springframework.resilience.retry.MethodRetryPredicate;
 /**
  * The predicate for {@code @Retryable(predicate = TransientFailures.class)}. It accepts the failures that {@link
  * SyncException#isRetryable} accepts, and therefore never an unknown outcome.
- *
- * @since 0.3.0
  */
 public final class TransientFailures implements MethodRetryPredicate {
 

@@ -134,11 +134,7 @@ public abstract class SyncTestKit {
         }
     }
 
-    /**
-     * The suite of the first reads of the recipes' views, with the tag {@code first-reads}.
-     *
-     * @since 0.3.0
-     */
+    /** The suite of the first reads of the recipes' views, with the tag {@code first-reads}. */
     @Nested
     public class FirstReads extends FirstReadConformance {
 
@@ -148,11 +144,7 @@ public abstract class SyncTestKit {
         }
     }
 
-    /**
-     * The suite of the reads under a lock or another grant, with the tag {@code holder-reads}.
-     *
-     * @since 0.6.0
-     */
+    /** The suite of the reads under a lock or another grant, with the tag {@code holder-reads}. */
     @Nested
     public class HolderReads extends HolderReadConformance {
 

@@ -18,11 +18,7 @@ public interface Broadcaster {
      */
     boolean isAble();
 
-    /**
-     * Returns whether so many commits are in flight that further ones would only wait. The outbox then pauses.
-     *
-     * @since 0.4.0
-     */
+    /** Returns whether so many commits are in flight that further ones would only wait. The outbox then pauses. */
     default boolean isFull() {
         return false;
     }
@@ -43,16 +39,12 @@ public interface Broadcaster {
     /**
      * Signals that a node without a broadcaster writes to the topic, so its commits are never broadcast. Only some of these commits
      * cause a call.
-     *
-     * @since 0.3.0
      */
     default void onBypassed(String topic) {}
 
     /**
      * Signals that the broadcaster has brought a commit that this store does not have. Subscriptions never receive such commits.
      * Only some of them cause a call.
-     *
-     * @since 0.3.0
      */
     default void onForeign(String topic, Version version) {}
 }

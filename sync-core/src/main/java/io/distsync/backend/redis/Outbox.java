@@ -116,7 +116,6 @@ public final class Outbox {
      * Without this call, a commit is overdue after two seconds.
      *
      * @param last the version of the last change of the commit
-     * @since 0.4.0
      */
     public void keep(String topic, Version last) {
         sendLater(KEEP, topic, last);
@@ -126,7 +125,6 @@ public final class Outbox {
      * Removes a commit that cannot be broadcast, and counts it as {@linkplain #lost() lost}.
      *
      * @param last the version of the last change of the commit
-     * @since 0.3.0
      */
     public void abandon(String topic, Version last) {
         abandoned.incrementAndGet();
@@ -138,11 +136,7 @@ public final class Outbox {
         return overdue.backlogs().stream().mapToLong(OutboxBacklog::waiting).sum();
     }
 
-    /**
-     * Describes a backlog that is old or fills half of the outbox, or returns {@code null} if there is none.
-     *
-     * @since 0.4.0
-     */
+    /** Describes a backlog that is old or fills half of the outbox, or returns {@code null} if there is none. */
     public @Nullable String problem() {
         return overdue.backlogs().stream()
                 .map(OutboxBacklog::problem)
@@ -151,11 +145,7 @@ public final class Outbox {
                 .orElse(null);
     }
 
-    /**
-     * Returns the number of commits that left the outbox without a confirmed broadcast. Only one node counts each of them.
-     *
-     * @since 0.3.0
-     */
+    /** Returns the number of commits that left the outbox without a confirmed broadcast. Only one node counts each of them. */
     public long lost() {
         return abandoned.get() + overdue.lost();
     }

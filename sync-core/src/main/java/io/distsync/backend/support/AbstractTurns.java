@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node's side of {@link Turns}. It keeps requests waiting until the store announces their turn, and remembers which keys are
  * contended. A subclass makes the calls to the store. Thread-safe.
- *
- * @since 0.3.0
  */
 public abstract class AbstractTurns implements Turns {
 

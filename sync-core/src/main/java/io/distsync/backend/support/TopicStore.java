@@ -420,11 +420,7 @@ public final class TopicStore {
         return Optional.of(new TopicDetails(head(), log.base(), table.values().size(), bytes, longestLease, options));
     }
 
-    /**
-     * Implements {@link StoreAdmin#purge}. The backend then {@linkplain TopicStores#track tracks} the topic.
-     *
-     * @since 0.3.0
-     */
+    /** Implements {@link StoreAdmin#purge}. The backend then {@linkplain TopicStores#track tracks} the topic. */
     public boolean purge(Version head, long idleMillis, long now) {
         if (loading || !table.values().isEmpty() || !head().equals(head)) {
             return false;

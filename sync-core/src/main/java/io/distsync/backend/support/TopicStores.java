@@ -207,7 +207,6 @@ public final class TopicStores {
      * Implements {@link StoreAdmin#openSnapshot} with the {@linkplain TopicStore#image images} that all topics had at one moment.
      *
      * @param now the store's time of that moment
-     * @since 0.3.0
      */
     public static StoreSnapshot snapshotOf(Collection<TopicImage> images, long now) {
         return new ImageSnapshot(images, now);

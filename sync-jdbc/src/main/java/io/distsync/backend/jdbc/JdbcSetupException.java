@@ -21,37 +21,21 @@ public final class JdbcSetupException extends NotAppliedException {
         UNKNOWN_LAYOUT,
         /** The database user lacks a privilege on the schema, a table or a function. */
         MISSING_PRIVILEGE,
-        /**
-         * The tables exist, but lack their rows or keys, as after a schema-only dump or during a restore.
-         *
-         * @since 0.4.0
-         */
+        /** The tables exist, but lack their rows or keys, as after a schema-only dump or during a restore. */
         INCOMPLETE_TABLES,
-        /**
-         * The schema has no store, but an object with a name that distsync needs.
-         *
-         * @since 0.4.0
-         */
+        /** The schema has no store, but an object with a name that distsync needs. */
         NAME_CLASH
     }
 
     private final Problem problem;
 
-    /**
-     * Creates an exception for a problem.
-     *
-     * @since 0.5.0
-     */
+    /** Creates an exception for a problem. */
     public JdbcSetupException(Problem problem, String message) {
         super(message);
         this.problem = problem;
     }
 
-    /**
-     * Creates an exception for a problem that an error of the database has revealed.
-     *
-     * @since 0.5.0
-     */
+    /** Creates an exception for a problem that an error of the database has revealed. */
     public JdbcSetupException(Problem problem, String message, Throwable cause) {
         super(message, cause);
         this.problem = problem;

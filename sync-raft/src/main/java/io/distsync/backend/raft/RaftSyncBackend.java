@@ -105,11 +105,7 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
         return exportOffline(directory, file, BackupOrigin.UNKNOWN);
     }
 
-    /**
-     * Writes a backup as {@link #exportOffline(Path, Path)} does, and names its application and store.
-     *
-     * @since 0.3.0
-     */
+    /** Writes a backup as {@link #exportOffline(Path, Path)} does, and names its application and store. */
     public static BackupSummary exportOffline(Path directory, Path file, BackupOrigin origin) throws IOException {
         return OfflineExport.run(directory, file, origin);
     }

@@ -11,7 +11,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     injected views. From 0s (nothing waits for them) to 1d.
  * @param loadWait Maximum time for which the startup also waits for the first loads of listener methods and injected views,
  *     before the web server starts. From 0s to 1d.
- * @since 0.4.0
  */
 @ConfigurationProperties("sync.lifecycle")
 public record SyncFirstLoadProperties(

@@ -12,7 +12,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param readinessTimeout Maximum time for which scheduled runs and event handlers wait for the application's runners. From 0s to 365d.
  * @param shutdownTimeout Maximum time for all waits of the library when the context closes. A longer timeout that is set for one kind of
  *     work extends it. From 5s to 365d.
- * @since 0.3.0
  */
 @ConfigurationProperties("sync.lifecycle")
 public record SyncLifecycleProperties(

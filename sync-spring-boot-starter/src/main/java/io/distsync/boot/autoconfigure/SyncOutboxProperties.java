@@ -9,7 +9,6 @@ import org.springframework.util.unit.DataSize;
  *
  * @param outboxLimit Memory in Redis for the commits that Kafka has not confirmed, per hash slot. With maxmemory, the outbox also
  *     stays within what Redis can spare. A full outbox drops commits. Use the same value on every node. From 1MB to 1TB.
- * @since 0.4.0
  */
 @ConfigurationProperties("sync.kafka")
 public record SyncOutboxProperties(@DefaultValue("128MB") DataSize outboxLimit) {

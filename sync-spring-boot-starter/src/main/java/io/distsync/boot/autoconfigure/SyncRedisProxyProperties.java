@@ -10,7 +10,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     Requires sync.redis.allow-undetected-failovers.
  * @param allowUndetectedFailovers Whether to accept a Redis that hides its restarts and failovers. If it loses writes, a lock
  *     can then end early, a fencing token can repeat, and an evicted cache entry can return.
- * @since 0.3.0
  */
 @ConfigurationProperties("sync.redis")
 public record SyncRedisProxyProperties(

@@ -49,7 +49,6 @@ import org.slf4j.LoggerFactory;
  * <p>Only the headers of a record are used, so the deserializers of the application do not matter. Calls to the handler never overlap.
  *
  * @param <V> the type of the topic's values
- * @since 0.3.0
  */
 public final class LatestStates<V> {
 

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * same result for the same arguments. If a function throws, the stream ends with the status {@code FAILED}.
  *
  * @param <T> the type of the values that the browser receives
- * @since 0.4.0
  */
 public final class SyncStream<T> {
 

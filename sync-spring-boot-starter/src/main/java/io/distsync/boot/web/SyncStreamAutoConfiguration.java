@@ -17,11 +17,7 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Auto-configuration that lets controllers return a {@link SyncStream}. It adds no endpoint.
- *
- * @since 0.4.0
- */
+/** Auto-configuration that lets controllers return a {@link SyncStream}. It adds no endpoint. */
 @AutoConfiguration
 @ConditionalOnWebApplication
 @EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamResponseProperties.class})

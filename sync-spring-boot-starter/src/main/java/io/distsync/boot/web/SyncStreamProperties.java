@@ -9,7 +9,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Configuration properties for the streams to browsers.
  *
  * @param keepAlive Interval of the keep-alives, which must be shorter than the idle timeout of each proxy. From 50ms to 1h.
- * @since 0.4.0
  */
 @ConfigurationProperties("sync.streams")
 public record SyncStreamProperties(@DefaultValue("15s") Duration keepAlive) {

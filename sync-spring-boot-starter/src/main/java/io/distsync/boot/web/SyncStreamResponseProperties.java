@@ -5,11 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/**
- * Configuration properties for the responses that carry streams to browsers.
- *
- * @since 0.5.0
- */
+/** Configuration properties for the responses that carry streams to browsers. */
 @ConfigurationProperties("sync.streams")
 public final class SyncStreamResponseProperties {
 
