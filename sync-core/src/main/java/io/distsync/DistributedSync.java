@@ -39,42 +39,30 @@ public interface DistributedSync<T> extends AutoCloseable {
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
      */
-    default Versioned<T> update(UnaryOperator<T> update) {
-        throw notImplemented("update");
-    }
+    Versioned<T> update(UnaryOperator<T> update);
 
     /** The asynchronous form of {@link #update}. */
-    default CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {
-        throw notImplemented("updateAsync");
-    }
+    CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update);
 
     /**
      * {@linkplain #update Updates} the state or the entry, and returns what it was before, as {@link SyncMap#getAndUpdate} does.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
      */
-    default Versioned<T> getAndUpdate(UnaryOperator<T> update) {
-        throw notImplemented("getAndUpdate");
-    }
+    Versioned<T> getAndUpdate(UnaryOperator<T> update);
 
     /** The asynchronous form of {@link #getAndUpdate}. */
-    default CompletableFuture<Versioned<T>> getAndUpdateAsync(UnaryOperator<T> update) {
-        throw notImplemented("getAndUpdateAsync");
-    }
+    CompletableFuture<Versioned<T>> getAndUpdateAsync(UnaryOperator<T> update);
 
     /**
      * Overwrites the state or the entry unconditionally, and removes its lease.
      *
      * @throws io.distsync.error.ServiceClosedException if this handle is closed
      */
-    default Versioned<T> put(T value) {
-        throw notImplemented("put");
-    }
+    Versioned<T> put(T value);
 
     /** The asynchronous form of {@link #put}. */
-    default CompletableFuture<Versioned<T>> putAsync(T value) {
-        throw notImplemented("putAsync");
-    }
+    CompletableFuture<Versioned<T>> putAsync(T value);
 
     /** Returns whether the view is current. */
     FeedStatus status();
@@ -95,9 +83,7 @@ public interface DistributedSync<T> extends AutoCloseable {
      * @param condition receives the result of {@link #get}. If that is {@code null}, a {@code NullPointerException} counts as false
      * @return false if the timeout elapsed or the handle was closed
      */
-    default boolean waitUntil(Predicate<? super T> condition, Duration timeout) throws InterruptedException {
-        throw notImplemented("waitUntil");
-    }
+    boolean waitUntil(Predicate<? super T> condition, Duration timeout) throws InterruptedException;
 
     /**
      * Calls the listener with the current state, if any, and then with {@link Delivery#EVERY} change. A reset can
@@ -124,9 +110,4 @@ public interface DistributedSync<T> extends AutoCloseable {
     /** Closes this handle with its listeners and publishers. Closing the last handle releases the view. */
     @Override
     void close();
-
-    /** The default methods let an application's own implementation from an earlier release compile. */
-    private UnsupportedOperationException notImplemented(String method) {
-        return new UnsupportedOperationException(getClass().getName() + " does not implement " + method);
-    }
 }

@@ -11,29 +11,20 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** Tests {@link RecipeMap} and the equivalent deprecated overloads of {@link SyncMap}. */
-@SuppressWarnings("deprecation")
+/** Tests {@link RecipeMap}. */
 class MapExecutorTest extends ScriptedStoreTestBase {
-
-    private enum Api {
-        INTERNAL,
-        DEPRECATED
-    }
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
-    @ParameterizedTest
-    @EnumSource(Api.class)
-    void executorProcessesTheReplyToACommit(Api api) throws InterruptedException {
+    @Test
+    void executorProcessesTheReplyToACommit() throws InterruptedException {
         SyncMap<Counter> map = nodes.open().map(nodes.counters());
         Held held = new Held();
         connection().next(held);
         Consumer<CommitBuilder<Counter>> put = commit -> commit.put("key", Counter.of(1));
-        CompletableFuture<CommitOutcome<Counter>> outcome =
-                api == Api.INTERNAL ? RecipeMap.of(map).commitOn(tasks::add, put) : map.commitAsync(put, tasks::add);
+        CompletableFuture<CommitOutcome<Counter>> outcome = RecipeMap.of(map).commitOn(tasks::add, put);
 
         held.release();
         tasks.take().run(); // resumes the pipeline
@@ -41,29 +32,24 @@ class MapExecutorTest extends ScriptedStoreTestBase {
         assertThat(completeOnExecutor(outcome).isCommitted()).isTrue();
     }
 
-    @ParameterizedTest
-    @EnumSource(Api.class)
-    void executorCompletesARead(Api api) throws InterruptedException {
+    @Test
+    void executorCompletesARead() throws InterruptedException {
         SyncMap<Counter> map = nodes.open().map(nodes.counters());
         map.put("key", Counter.of(1));
         Selection key = Selection.keys("key");
         connection().cut();
-        CompletableFuture<MapPage<Counter>> page =
-                api == Api.INTERNAL ? RecipeMap.of(map).readOn(tasks::add, key) : map.readAsync(key, tasks::add);
+        CompletableFuture<MapPage<Counter>> page = RecipeMap.of(map).readOn(tasks::add, key);
 
         connection().heal();
 
         assertThat(completeOnExecutor(page).entries()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @EnumSource(Api.class)
-    void executorCompletesARenewal(Api api) throws InterruptedException {
+    @Test
+    void executorCompletesARenewal() throws InterruptedException {
         SyncMap<Counter> map = nodes.open().map(nodes.counters());
         connection().cut();
-        CompletableFuture<List<Lease>> gone = api == Api.INTERNAL
-                ? RecipeMap.of(map).keepAliveOn(tasks::add, List.of())
-                : map.keepAliveAsync(List.of(), tasks::add);
+        CompletableFuture<List<Lease>> gone = RecipeMap.of(map).keepAliveOn(tasks::add, List.of());
 
         connection().heal();
 

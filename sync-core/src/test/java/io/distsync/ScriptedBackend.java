@@ -261,12 +261,6 @@ final class ScriptedBackend implements SyncBackend {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
-    public @Nullable Version foresee(Version head, Commit commit, int mutation) {
-        return store.foresee(head, commit, mutation);
-    }
-
-    @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         reads.incrementAndGet();
         return isCut() ? unavailable() : store.read(topic, selection).thenApply(ScriptedBackend::serialized);

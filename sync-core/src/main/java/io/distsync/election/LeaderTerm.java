@@ -18,15 +18,9 @@ public interface LeaderTerm extends FencedHolder {
     @Override
     FencingToken token();
 
-    /**
-     * Returns the token under a name that belongs to this election, for example to fence an append to an event store.
-     *
-     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
-     */
+    /** Returns the token under a name that belongs to this election, for example to fence an append to an event store. */
     @Override
-    default Fence fence() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
-    }
+    Fence fence();
 
     /**
      * Returns whether this process still leads, judged by its monotonic clock. The result turns permanently false

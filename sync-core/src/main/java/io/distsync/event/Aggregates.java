@@ -174,20 +174,6 @@ public final class Aggregates<S, C, E> {
                 + "' was not stored within the timeout; the store is slow or the stream is contended");
     }
 
-    /**
-     * Tries to store a snapshot of the current state.
-     *
-     * @return false if the stream is empty or the snapshot was not stored
-     * @throws IllegalStateException if the decider has no snapshots
-     * @deprecated This method only logs why it has failed. Use {@link #saveSnapshot}.
-     */
-    @Deprecated
-    public boolean snapshot(String stream) {
-        SnapshotWriter<S> writer = requireSnapshots();
-        Loaded<S> loaded = loader.load(requireOwned(stream));
-        return !loaded.isInitial() && writer.tryStore(loaded, loaded.aggregate());
-    }
-
     private String requireOwned(String stream) {
         if (!owns(stream)) {
             throw new IllegalArgumentException("stream '" + Text.quote(stream) + "' does not belong to aggregate type '"

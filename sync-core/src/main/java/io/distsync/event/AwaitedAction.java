@@ -1,7 +1,6 @@
 package io.distsync.event;
 
 import io.distsync.event.internal.format.StoredEvent;
-import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
 import io.distsync.time.Scheduler;
@@ -208,14 +207,5 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
         awaitAll();
         started.values().forEach(Effect::cancel);
         started.clear();
-    }
-
-    /** Reports a handler whose definition does not say whether its action blocks. */
-    static void warnOfIgnoredResult(String handler) {
-        LogEvent.PROJECTION_RESULT_IGNORED
-                .on(log)
-                .log(
-                        "Event handler '{}' loses events if its action returns a future or a Mono. Define it with asyncHandler or blockingHandler",
-                        Text.quote(handler));
     }
 }

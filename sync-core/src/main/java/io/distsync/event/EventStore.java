@@ -408,19 +408,6 @@ public final class EventStore<E> implements AutoCloseable {
                 log, name, options, start -> SideEffects.async(log, name, action, options, start));
     }
 
-    /**
-     * Defines a {@link #blockingHandler}.
-     *
-     * @deprecated The action can discard a future or a {@code Mono} unnoticed, which loses the event. Use
-     *     {@link #asyncHandler} for such an action, and otherwise {@link #blockingHandler}.
-     */
-    @Deprecated(since = "0.3.0")
-    public EventHandler handler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
-        EventHandler handler = blockingHandler(name, options, action);
-        AwaitedAction.warnOfIgnoredResult(name);
-        return handler;
-    }
-
     /** Variant of {@link #asyncHandler} for an action that blocks until its effect is complete. */
     public EventHandler blockingHandler(String name, EventHandlerOptions options, EventHandler.Action<E> action) {
         checkHandler(name, options, action);

@@ -51,17 +51,11 @@ final class SnapshotWriter<S> {
         long refused = refusals.getOrDefault(loaded.origin().stream(), 0L);
         long lastAttempt = Math.max(loaded.replayedAfter(), refused <= current.version() ? refused : 0);
         if (current.version() - lastAttempt >= snapshots.everyEvents()) {
-            tryStore(loaded, current);
-        }
-    }
-
-    /** Performs a {@link #store}, and logs its failure. */
-    boolean tryStore(Loaded<S> loaded, Aggregate<S> current) {
-        try {
-            return store(loaded, current);
-        } catch (RuntimeException e) {
-            logFailure(loaded.origin().stream(), e);
-            return false;
+            try {
+                store(loaded, current);
+            } catch (RuntimeException e) {
+                logFailure(loaded.origin().stream(), e);
+            }
         }
     }
 

@@ -38,13 +38,9 @@ public interface JobRun extends FencedHolder {
     /**
      * Returns the token under a name that belongs to this job. The run of a shard has a name of its own and includes the
      * {@linkplain Shard#fence() shard's fence}, so runs of different shards do not reject each other.
-     *
-     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
      */
     @Override
-    default Fence fence() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
-    }
+    Fence fence();
 
     /**
      * Returns whether this attempt may still work. The result turns permanently false before another attempt can start: when the

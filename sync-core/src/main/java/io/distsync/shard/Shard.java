@@ -54,13 +54,7 @@ public interface Shard extends FencedHolder {
      */
     <V> CommitBuilder<V> fence(CommitBuilder<V> commit);
 
-    /**
-     * Returns the two tokens that {@link #fence(CommitBuilder)} checks, for example to fence an append to an event store.
-     *
-     * @throws UnsupportedOperationException if this is an application's own implementation that lacks this method
-     */
+    /** Returns the two tokens that {@link #fence(CommitBuilder)} checks, for example to fence an append to an event store. */
     @Override
-    default Fence fence() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement fence()");
-    }
+    Fence fence();
 }

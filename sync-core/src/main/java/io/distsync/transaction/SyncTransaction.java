@@ -196,11 +196,8 @@ public interface SyncTransaction {
      * @throws io.distsync.error.NotAppliedException if the attempt is no longer valid, or if another node or an earlier
      *     transaction has ended it. The caller must roll back
      * @throws IllegalArgumentException if the run does not come from the jobs of this transaction's service
-     * @throws UnsupportedOperationException if a custom implementation does not override this method
      */
-    default void finish(JobRun run) {
-        throw new UnsupportedOperationException("finish");
-    }
+    void finish(JobRun run);
 
     /**
      * Locks the topics until the transaction ends. All transactions lock in the same order, so those that start with this call

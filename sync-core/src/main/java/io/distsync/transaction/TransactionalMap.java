@@ -56,9 +56,7 @@ public interface TransactionalMap<V> {
     }
 
     /** Creates the entry with the lease options, unless it exists. */
-    default CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement putIfAbsent");
-    }
+    CasResult<V> putIfAbsent(String key, V value, LeaseOptions lease);
 
     /** Removes the entry and returns whether it existed. */
     boolean remove(String key);

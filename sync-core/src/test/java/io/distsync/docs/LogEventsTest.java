@@ -27,23 +27,18 @@ class LogEventsTest {
     private static final Pattern UNNAMED_LOG_CALL = Pattern.compile(
             "\\blog\\s*\\.(?:error|warn|info|atError|atWarn|atInfo|atLevel|makeLoggingEventBuilder)\\(");
 
-    /** No statement logs this event, but its name stays reserved. */
-    private static final String RETIRED = "sync.pipeline.foresight_failed";
-
     private final List<DeclaredLogEvent> events = DeclaredLogEvent.all();
 
     @Test
     void everyEventIsLoggedInOnePlaceAndDocumented() {
-        List<DeclaredLogEvent> active =
-                events.stream().filter(event -> !event.id().equals(RETIRED)).toList();
         Map<String, LogStatement> statements =
                 LogStatement.all().stream().collect(Collectors.toMap(LogStatement::event, Function.identity()));
         assertThat(statements.keySet())
                 .containsExactlyInAnyOrderElementsOf(
-                        active.stream().map(DeclaredLogEvent::constant).toList());
+                        events.stream().map(DeclaredLogEvent::constant).toList());
 
         StringBuilder table = new StringBuilder("| event | level | start of the line | meaning |\n|---|---|---|---|\n");
-        for (DeclaredLogEvent event : active) {
+        for (DeclaredLogEvent event : events) {
             table.append("| `%s` | %s | `%s` | %s |%n"
                     .formatted(event.id(), event.level(), startOf(statements.get(event.constant())), event.meaning()));
         }

@@ -139,11 +139,9 @@ class AggregateTypesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // released programs call snapshot
     void decidersWithAndWithoutTypeShareTheOnlyCopy() {
-        var earlier = newNode().aggregates(COUNT);
+        var earlier = newNode().aggregates(COUNT.withSnapshots(Long.class, "v1", 1));
         earlier.handle("order-1", 70L);
-        assertThat(earlier.snapshot("order-1")).isTrue();
         events.trim(events.position());
 
         assertThat(orders.saveSnapshot("order-1").state()).isEqualTo(1);

@@ -8,7 +8,6 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_LOG;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOST_REPLY;
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.REFUSAL;
 import static io.distsync.testsupport.prerequisite.Prerequisite.RESTART;
 import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
@@ -44,8 +43,7 @@ import java.util.stream.Collectors;
     FOREIGN_DATA,
     UNKNOWN_LAYOUT,
     ADMIN,
-    TURNS,
-    PREDICTED_VERSIONS
+    TURNS
 })
 class ExampleBackendConformanceTest extends SyncBackendConformance {
 

@@ -1,6 +1,7 @@
 package io.distsync.job;
 
 import io.distsync.CommitBuilder;
+import io.distsync.lease.Fence;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
@@ -100,6 +101,11 @@ final class SimulatedShards {
         @Override
         public boolean isValid() {
             return owners.get(index) == this && world.now() < deadline;
+        }
+
+        @Override
+        public Fence fence() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

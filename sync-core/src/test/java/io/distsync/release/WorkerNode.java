@@ -108,14 +108,13 @@ final class WorkerNode implements WorkerCommands {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // This class also runs on release 0.2.0.
     public void startHandler(String store) {
         List<Version> positions = handled.computeIfAbsent(store, absent -> new CopyOnWriteArrayList<>());
         EventHandlerOptions options = EventHandlerOptions.fromBeginning()
                 .withFailurePolicy(FailurePolicy.PARK)
                 .withRetryTime(Duration.ZERO);
-        EventHandler handler = EventStore.open(service, store, EventNode.TYPES)
-                .handler("mails", options, (event, token) -> {
+        EventHandler handler =
+                defineHandler(EventStore.open(service, store, EventNode.TYPES), options, (event, token) -> {
                     positions.add(event.position());
                     if (event.data().number() == EventCommands.POISON) {
                         throw new IllegalArgumentException("the test has poisoned this event");
@@ -126,6 +125,22 @@ final class WorkerNode implements WorkerCommands {
                 .owner(owner)
                 .defaults(CandidateOptions.defaults().withLease(LEASE))
                 .build());
+    }
+
+    /** Release 0.2.0 has another name for {@link EventStore#blockingHandler}. */
+    private static <E> EventHandler defineHandler(
+            EventStore<E> events, EventHandlerOptions options, EventHandler.Action<E> action) {
+        try {
+            return events.blockingHandler("mails", options, action);
+        } catch (NoSuchMethodError absent) {
+            try {
+                return (EventHandler) EventStore.class
+                        .getMethod("handler", String.class, EventHandlerOptions.class, EventHandler.Action.class)
+                        .invoke(events, "mails", options, action);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(e);
+            }
+        }
     }
 
     @Override

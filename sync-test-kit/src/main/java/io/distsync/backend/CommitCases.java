@@ -2,14 +2,11 @@ package io.distsync.backend;
 
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.CommitResult.Conflict;
-import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -19,45 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 abstract class CommitCases {
-
-    @Test
-    @DisplayName("B58: each mutation gets the version that foresee predicted")
-    @Needs(PREDICTED_VERSIONS)
-    void mutationsGetThePredictedVersions(TopicUnderTest topic) {
-        Version head = topic.put("a", "0");
-        for (int round = 0; round < 5; round++) {
-            Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"), putText("a", "3"));
-            List<Version> predicted = predicted(topic, head, commit);
-
-            Committed committed = topic.committed(commit);
-
-            assertThat(versions(committed)).isEqualTo(predicted);
-            head = committed.head();
-        }
-    }
-
-    @Test
-    @DisplayName("B58: an intervening commit invalidates the predicted versions")
-    @Needs(PREDICTED_VERSIONS)
-    void interveningCommitInvalidatesThePrediction(TopicUnderTest topic) {
-        Version head = topic.put("a", "0");
-        Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"));
-        List<Version> predicted = predicted(topic, head, commit);
-        Version intervening = topic.put("c", "0");
-
-        Committed committed = topic.committed(commit);
-
-        assertThat(versions(committed)).doesNotContainAnyElementsOf(predicted);
-        assertThat(versions(committed)).isEqualTo(predicted(topic, intervening, commit));
-        assertThat(predicted)
-                .as("the intervening commit has no predicted version either")
-                .doesNotContain(intervening);
-    }
 
     @Test
     @DisplayName("B59: a change carries the headers of its mutation in the reply, the feed and the log")
@@ -133,20 +95,6 @@ abstract class CommitCases {
             assertThat(change.payload()).isNull();
             assertThat(change.headers()).isEqualTo(headers);
         });
-    }
-
-    @SuppressWarnings("deprecation")
-    private static List<Version> predicted(TopicUnderTest topic, Version head, Commit commit) {
-        assumeTrue(topic.client().foresee(head, commit, 0) != null, "the backend does not predict versions");
-        return IntStream.range(0, commit.mutations().size())
-                .mapToObj(i -> Objects.requireNonNull(topic.client().foresee(head, commit, i)))
-                .toList();
-    }
-
-    private static List<Version> versions(Committed committed) {
-        return IntStream.range(0, committed.outcomes().size())
-                .mapToObj(i -> Objects.requireNonNull(committed.outcome(i)).version())
-                .toList();
     }
 
     @Test

@@ -257,13 +257,12 @@ abstract class SnapshotConformance extends EventTestBase {
 
     @Test
     @DisplayName("V7: a snapshot that cannot be stored prevents the trim on every node")
-    @SuppressWarnings("deprecation") // released programs call snapshot
     void trimAfterRefusedSnapshot() {
         Node node = new Node();
         Version end = node.book("a", 1);
         var hidden = counting(node, States.HIDDEN);
 
-        assertThat(hidden.snapshot("a")).isFalse();
+        assertThatThrownBy(() -> hidden.saveSnapshot("a")).isInstanceOf(RejectedException.class);
 
         assertThatThrownBy(() -> new Node().store.trim(end)).isInstanceOf(RejectedException.class);
         assertThat(hidden.saveSnapshot("unknown").version()).isZero();

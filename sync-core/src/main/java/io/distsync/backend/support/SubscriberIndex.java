@@ -48,15 +48,4 @@ public final class SubscriberIndex {
             follower.live(commit);
         }
     }
-
-    /**
-     * Passes on a commit that does not link to the previous commit.
-     *
-     * @deprecated Use {@link #deliver}. A follower detects gaps itself.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the library does not depend on Error Prone's annotations
-    public void deliverAfterGap(List<Change> commit) {
-        deliver(commit);
-    }
 }

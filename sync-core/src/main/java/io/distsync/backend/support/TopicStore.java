@@ -177,20 +177,6 @@ public final class TopicStore {
                 topic, horizon, options, nowMillis, lastUsedMillis, log.base(), log.commits(), entries, tokens);
     }
 
-    /**
-     * Returns the version that the mutation at the given index receives if the commit directly follows the head and
-     * each mutation causes a change.
-     */
-    public static Version foresee(Version head, Commit commit, int mutation) {
-        long link = head.link();
-        long revision = head.revision();
-        for (int i = 0; i <= mutation; i++) {
-            revision++;
-            link = HashChain.next(link, head.epoch(), revision, commit.request());
-        }
-        return new Version(head.epoch(), revision, link);
-    }
-
     /** Returns the name of the topic. */
     public String topic() {
         return topic;

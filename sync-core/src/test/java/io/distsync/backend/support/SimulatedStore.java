@@ -245,13 +245,6 @@ final class SimulatedStore {
         }
 
         @Override
-        @Deprecated
-        @SuppressWarnings({"deprecation", "InlineMeSuggester"}) // implements a deprecated SPI method
-        public Version foresee(Version head, Commit commit, int mutation) {
-            return TopicStore.foresee(head, commit, mutation);
-        }
-
-        @Override
         public CompletionStage<History> history(String topic, Version after, int limit) {
             Limits.checkTopic(topic);
             Objects.requireNonNull(after, "after");

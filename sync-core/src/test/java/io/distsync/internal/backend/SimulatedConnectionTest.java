@@ -65,7 +65,7 @@ class SimulatedConnectionTest {
     @Test
     void onlyKnownMethodsBypassTheDelay() {
         assertThat(InheritedMethods.of(SimulatedConnection.class))
-                .containsExactly("admin", "foresee", "origin", "readClock", "unwrap");
+                .containsExactly("admin", "origin", "readClock", "unwrap");
     }
 
     @Test

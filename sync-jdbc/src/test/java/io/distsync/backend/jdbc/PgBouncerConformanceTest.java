@@ -3,7 +3,6 @@ package io.distsync.backend.jdbc;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEVEL;
 import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the test kit behind PgBouncer in transaction mode, where the nodes poll for changes. */
 @FullBuildTest
-@Lacks({WALL_CLOCK, LOSE_STATE, FOREIGN_DATA, UNKNOWN_LAYOUT, FEED_DELAY, SHARED_CACHE_LEVEL, PREDICTED_VERSIONS})
+@Lacks({WALL_CLOCK, LOSE_STATE, FOREIGN_DATA, UNKNOWN_LAYOUT, FEED_DELAY, SHARED_CACHE_LEVEL})
 class PgBouncerConformanceTest extends SyncTestKit {
 
     private static PostgresServer server;

@@ -2,7 +2,6 @@ package io.distsync.backend.jdbc;
 
 import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the suite of the SPI on a server of its own, because some cases restart the server. */
 @ServerTest
-@Lacks({WALL_CLOCK, LOSE_STATE, FOREIGN_DATA, UNKNOWN_LAYOUT, PREDICTED_VERSIONS})
+@Lacks({WALL_CLOCK, LOSE_STATE, FOREIGN_DATA, UNKNOWN_LAYOUT})
 class PostgresBackendConformanceTest extends SyncBackendConformance {
 
     private static PostgresServer server;

@@ -5,7 +5,6 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.FOREIGN_DATA;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_LOG;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_STATE;
 import static io.distsync.testsupport.prerequisite.Prerequisite.LOSE_TOPIC;
-import static io.distsync.testsupport.prerequisite.Prerequisite.PREDICTED_VERSIONS;
 import static io.distsync.testsupport.prerequisite.Prerequisite.REWIND;
 import static io.distsync.testsupport.prerequisite.Prerequisite.SILENCE;
 import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
@@ -18,17 +17,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @ServerTest
-@Lacks({
-    SILENCE,
-    REWIND,
-    LOSE_STATE,
-    LOSE_LOG,
-    LOSE_TOPIC,
-    FLUSH_CACHES,
-    FOREIGN_DATA,
-    UNKNOWN_LAYOUT,
-    PREDICTED_VERSIONS
-})
+@Lacks({SILENCE, REWIND, LOSE_STATE, LOSE_LOG, LOSE_TOPIC, FLUSH_CACHES, FOREIGN_DATA, UNKNOWN_LAYOUT})
 class ThreeMembersBackendConformanceTest extends SyncBackendConformance {
 
     @Order(0) // a replaced cluster must start before the suite records the running threads

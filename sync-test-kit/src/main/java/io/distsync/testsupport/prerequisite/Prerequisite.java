@@ -37,9 +37,6 @@ public enum Prerequisite {
     /** The backend implements {@code Turns}. */
     TURNS,
 
-    /** The backend predicts the versions of a commit. */
-    PREDICTED_VERSIONS,
-
     /** The subscriptions of a node to a topic share one {@code Follower}, which calls their listeners without a wrapper. */
     SHARED_FEED,
 

@@ -325,7 +325,6 @@ class CircuitBreakerBackendTest {
                         "catchUp",
                         "close",
                         "follow",
-                        "foresee",
                         "openCacheStore",
                         "origin",
                         "readClock",

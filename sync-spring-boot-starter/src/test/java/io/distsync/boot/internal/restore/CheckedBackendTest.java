@@ -27,15 +27,7 @@ class CheckedBackendTest {
     void onlyKnownMethodsBypassTheCheck() {
         assertThat(InheritedMethods.of(CheckedBackend.class))
                 .containsExactly(
-                        "admin",
-                        "catchUp",
-                        "close",
-                        "foresee",
-                        "openCacheStore",
-                        "origin",
-                        "readClock",
-                        "turns",
-                        "unwrap");
+                        "admin", "catchUp", "close", "openCacheStore", "origin", "readClock", "turns", "unwrap");
     }
 
     @ParameterizedTest
